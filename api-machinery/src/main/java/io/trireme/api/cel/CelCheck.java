@@ -14,7 +14,8 @@ import java.util.TreeMap;
 
 /**
  * Whether the rules of a schema may be declared: they compile, they compare with the past only
- * where past and present can be told to belong together, and they cannot cost too much.
+ * where past and present can be told to belong together, they cannot cost too much, and the
+ * defaults obey them.
  */
 public final class CelCheck {
     private static final List<String> REASONS =
@@ -27,38 +28,65 @@ public final class CelCheck {
     /**
      * What is known of a place from those above it.
      *
-     * @param node empty where rules see nothing
+     * @param node empty where there are no rules, or the rules above see nothing
      * @param uncorrelatable the highest place within which old values are not known
      * @param cardinality how many values of this place an object can have; empty if unbounded
+     * @param inMap whether it is within the values of a map, whose defaults Kubernetes does not
+     *     check
      */
     private record Place(
             String path,
-            Optional<SchemaNode> node,
+            Optional<RuleNode> node,
             Optional<String> uncorrelatable,
-            OptionalLong cardinality) {
-        Place property(String name, boolean correlatable) {
+            OptionalLong cardinality,
+            boolean inMap) {
+        Place property(String name) {
             return new Place(
                     path + ".properties[" + name + "]",
-                    node.map(SchemaNode::properties)
-                            .flatMap(all -> Optional.ofNullable(all.get(name))),
-                    correlatable ? uncorrelatable : uncorrelatable.or(() -> Optional.of(path)),
-                    cardinality);
+                    node.map(rules -> rules.properties().get(name)),
+                    uncorrelatable,
+                    cardinality,
+                    inMap);
         }
 
-        Place elements(String step, boolean correlatable, JsonNode max) {
+        Place items(JsonNode list) {
+            boolean map = list.path("x-kubernetes-list-type").asString("").equals("map");
             return new Place(
-                    path + "." + step,
-                    node.flatMap(SchemaNode::elements),
-                    correlatable ? uncorrelatable : uncorrelatable.or(() -> Optional.of(path)),
-                    max.isIntegralNumber() && cardinality.isPresent()
-                            ? OptionalLong.of(
-                                    Range.product(
-                                            cardinality.getAsLong(), Math.max(0, max.asLong())))
-                            : OptionalLong.empty());
+                    path + ".items",
+                    elementsOf(SchemaNode.Kind.LIST),
+                    map ? uncorrelatable : uncorrelatable.or(() -> Optional.of(path)),
+                    times(list.path("maxItems")),
+                    inMap);
         }
 
-        Place part(String step) {
-            return new Place(path + "." + step, node, uncorrelatable, cardinality);
+        Place values(JsonNode map) {
+            return new Place(
+                    path + ".additionalProperties",
+                    elementsOf(SchemaNode.Kind.MAP),
+                    uncorrelatable,
+                    times(map.path("maxProperties")),
+                    true);
+        }
+
+        /** The same place, compiled without those above it. */
+        Place detached(JsonNode declaration) {
+            var schema = SchemaNode.inside(declaration, "object");
+            var rules =
+                    schema.type()
+                            .flatMap(_ ->
+                                    RuleNode.compile(declaration, schema, Environment.of(schema)));
+            return new Place(path, rules, uncorrelatable, cardinality, inMap);
+        }
+
+        private Optional<RuleNode> elementsOf(SchemaNode.Kind kind) {
+            return node.filter(rules -> rules.schema().kind() == kind).flatMap(RuleNode::elements);
+        }
+
+        private OptionalLong times(JsonNode max) {
+            return max.isIntegralNumber() && cardinality.isPresent()
+                    ? OptionalLong.of(
+                            Range.product(cardinality.getAsLong(), Math.max(0, max.asLong())))
+                    : OptionalLong.empty();
         }
     }
 
@@ -70,12 +98,11 @@ public final class CelCheck {
         }
     }
 
-    private final Environment environment;
     private final CostTotal total = new CostTotal();
+    private final RuleWalk defaults =
+            new RuleWalk(CelRules.EXPRESSION_COST_MAX, CelRules.OBJECT_COST_MAX);
 
-    private CelCheck(Environment environment) {
-        this.environment = environment;
-    }
+    private CelCheck() {}
 
     /**
      * @param openApi {@code openAPIV3Schema}, which is structural and otherwise right
@@ -87,40 +114,38 @@ public final class CelCheck {
             return List.of();
         }
         var schema = SchemaNode.ofObject(openApi);
-        var check = new CelCheck(Environment.of(schema));
+        var rules = RuleNode.compile(openApi, schema, Environment.of(schema));
+        var check = new CelCheck();
         var found =
                 check.visit(
                         openApi,
-                        new Place(path, Optional.of(schema), Optional.empty(), OptionalLong.of(1)));
+                        new Place(path, rules, Optional.empty(), OptionalLong.of(1), false));
         var all = new ArrayList<>(found.schema);
         all.addAll(found.expressions);
         all.addAll(check.total.errors(path));
-        return List.copyOf(all);
+        return all.isEmpty() ? check.defaults.errors() : List.copyOf(all);
     }
 
-    private Found visit(JsonNode schema, Place place) {
+    private Found visit(JsonNode schema, Place known) {
         var found = new Found(new ArrayList<>(), new ArrayList<>());
-        if (schema.path("additionalProperties") instanceof ObjectNode values) {
-            found.add(
-                    visit(
-                            values,
-                            place.elements(
-                                    "additionalProperties", true, schema.path("maxProperties"))));
+        if (known.node.isEmpty() && !RuleNode.anyIn(schema)) {
+            return found;
         }
-        boolean correlatable = !schema.path("x-kubernetes-map-type").asString("").equals("atomic");
+        var place = known.node.isPresent() ? known : known.detached(schema);
+        if (schema.path("additionalProperties") instanceof ObjectNode values) {
+            found.add(visit(values, place.values(schema)));
+        }
         var properties = new TreeMap<String, JsonNode>();
         schema.path("properties").forEachEntry(properties::put);
-        properties.forEach(
-                (name, json) -> found.add(visit(json, place.property(name, correlatable))));
-        int part = 0;
-        for (var one : schema.path("allOf")) {
-            found.add(visit(one, place.part("allOf[" + part++ + "]")));
-        }
+        properties.forEach((name, json) -> found.add(visit(json, place.property(name))));
         if (schema.path("items") instanceof ObjectNode items) {
-            boolean map = schema.path("x-kubernetes-list-type").asString("").equals("map");
-            found.add(visit(items, place.elements("items", map, schema.path("maxItems"))));
+            found.add(visit(items, place.items(schema)));
         }
         own(schema, place, found);
+        if (schema.has("default") && !place.inMap) {
+            place.node.ifPresent(rules ->
+                    defaults.checkDefault(rules, place.path + ".default", schema.get("default")));
+        }
         return found;
     }
 
@@ -136,7 +161,7 @@ public final class CelCheck {
         if (!found.schema.isEmpty()) {
             return;
         }
-        if (place.node.isEmpty() || place.node.get().type().isEmpty()) {
+        if (place.node.isEmpty()) {
             found.expressions.add(
                     new FieldError(
                             FieldError.Reason.INTERNAL,
@@ -145,10 +170,13 @@ public final class CelCheck {
                             base));
             return;
         }
-        var compiler = new CompiledRule.Compiler(place.node.get(), environment);
+
         for (int i = 0; i < rules.size(); i++) {
             compiled(
-                    compiler.compile(rules.get(i)), place, base + "[" + i + "]", found.expressions);
+                    place.node.get().rules().get(i),
+                    place,
+                    base + "[" + i + "]",
+                    found.expressions);
         }
     }
 
@@ -207,7 +235,7 @@ public final class CelCheck {
     }
 
     private void compiled(CompiledRule rule, Place place, String path, List<FieldError> errors) {
-        var node = place.node.orElseThrow();
+        var node = place.node.orElseThrow().schema();
         long times = place.cardinality.orElse(SchemaSizes.cardinalityMax(node));
         rule.program()
                 .ifPresent(program ->

@@ -2,7 +2,10 @@ package io.trireme.api.cel;
 
 import java.util.Optional;
 
-/** Selections of fields: {@code a.b}, {@code has(a.b)} and {@code a.?b}. */
+/**
+ * Selections of fields: {@code a.b}, {@code has(a.b)} and {@code a.?b}. Null and scalars have no
+ * fields, so a policy may ask {@code has(oldObject.data)} on a create.
+ */
 final class Fields {
     private Fields() {}
 
@@ -14,7 +17,8 @@ final class Fields {
                 yield found.isPresent() ? found.get() : Fault.noSuchKey(field);
             }
             case Optional<?> _ -> optional(value, field);
-            default -> Fault.NO_SUCH_OVERLOAD;
+            case ListValue _ -> Fault.NO_SUCH_OVERLOAD;
+            default -> Fault.noSuchKey(field);
         };
     }
 
@@ -23,7 +27,8 @@ final class Fields {
             case Fault _ -> value;
             case MapValue map -> map.find(field).isPresent();
             case Optional<?> some -> some.isPresent() ? has(some.get(), field) : (Object) false;
-            default -> Fault.NO_SUCH_OVERLOAD;
+            case ListValue _ -> Fault.NO_SUCH_OVERLOAD;
+            default -> false;
         };
     }
 
@@ -36,7 +41,8 @@ final class Fields {
                 yield found.isPresent() && found.get() instanceof Fault fault ? fault : found;
             }
             case Optional<?> some -> some.isPresent() ? optional(some.get(), field) : some;
-            default -> Fault.NO_SUCH_OVERLOAD;
+            case ListValue _ -> Fault.NO_SUCH_OVERLOAD;
+            default -> Optional.empty();
         };
     }
 }

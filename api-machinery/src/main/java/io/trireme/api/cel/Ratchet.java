@@ -1,5 +1,7 @@
 package io.trireme.api.cel;
 
+import io.trireme.api.schema.Correlation;
+
 import java.util.Optional;
 
 /**
@@ -17,26 +19,14 @@ record Ratchet(Optional<Correlation> present, Optional<Correlation> around) {
     }
 
     boolean unchanged() {
-        return present.or(() -> around).map(Correlation::unchanged).orElse(false);
+        return Correlation.isUnchanged(present.or(() -> around));
     }
 
     Ratchet key(String name) {
-        if (present.isEmpty()) {
-            return this;
-        }
-        if (around.isEmpty() && (name.equals("apiVersion") || name.equals("kind"))) {
-            // Before and after are brought to the same version, so a change is not seen.
-            return NONE;
-        }
-        return new Ratchet(present.get().key(name), present);
+        return present.isEmpty() ? this : new Ratchet(present.get().key(name), present);
     }
 
     Ratchet index(int index) {
         return present.isEmpty() ? this : new Ratchet(present.get().index(index), present);
-    }
-
-    /** Below {@code allOf} nothing of the place itself is old. */
-    Ratchet allOf() {
-        return new Ratchet(Optional.empty(), around);
     }
 }

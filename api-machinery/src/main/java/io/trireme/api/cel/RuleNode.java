@@ -3,24 +3,18 @@ package io.trireme.api.cel;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * The rules of one place of a schema and of all below it; places without any are left out.
- *
- * @param allOf rules of the same place that stand below {@code allOf}
- */
+/** The rules of one place of a schema and of all below it; places without any are left out. */
 record RuleNode(
         SchemaNode schema,
         List<CompiledRule> rules,
         Map<String, RuleNode> properties,
-        Optional<RuleNode> elements,
-        List<RuleNode> allOf) {
+        Optional<RuleNode> elements) {
     /** Empty if there is no rule in {@code declaration}. */
     static Optional<RuleNode> compile(
             JsonNode declaration, SchemaNode schema, Environment environment) {
@@ -43,21 +37,12 @@ record RuleNode(
                 schema.elements()
                         .flatMap(inside ->
                                 compile(elements(declaration, schema), inside, environment));
-        var allOf = new ArrayList<RuleNode>();
-        for (var part : declaration.path("allOf")) {
-            compile(part, schema, environment).ifPresent(allOf::add);
-        }
-        boolean none =
-                rules.isEmpty() && properties.isEmpty() && elements.isEmpty() && allOf.isEmpty();
+        boolean none = rules.isEmpty() && properties.isEmpty() && elements.isEmpty();
         return none
                 ? Optional.empty()
                 : Optional.of(
                         new RuleNode(
-                                schema,
-                                rules,
-                                Collections.unmodifiableMap(properties),
-                                elements,
-                                allOf));
+                                schema, rules, Collections.unmodifiableMap(properties), elements));
     }
 
     private static JsonNode elements(JsonNode declaration, SchemaNode schema) {
@@ -71,7 +56,6 @@ record RuleNode(
             return true;
         }
         return declaration.path("properties").valueStream().anyMatch(RuleNode::anyIn)
-                || declaration.path("allOf").valueStream().anyMatch(RuleNode::anyIn)
                 || (declaration.path("items") instanceof ObjectNode items && anyIn(items))
                 || (declaration.path("additionalProperties") instanceof ObjectNode values
                         && anyIn(values));

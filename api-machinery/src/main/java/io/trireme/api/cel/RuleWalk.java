@@ -1,5 +1,6 @@
 package io.trireme.api.cel;
 
+import io.trireme.api.schema.Correlation;
 import io.trireme.api.status.FieldError;
 import io.trireme.api.status.Verdict;
 import io.trireme.api.text.GoText;
@@ -32,10 +33,24 @@ final class RuleWalk {
     Verdict check(RuleNode rules, ObjectNode object, Optional<ObjectNode> before) {
         JsonNode old = before.map(JsonNode.class::cast).orElse(MissingNode.getInstance());
         var ratchet =
-                before.map(one -> Ratchet.ofObject(new Correlation(object, one, rules.schema())))
+                before.map(one -> Correlation.ofObject(object, one, rules.schema().declaration()))
+                        .map(Ratchet::ofObject)
                         .orElse(Ratchet.NONE);
         visit(rules, "", object, old, ratchet);
         return new Verdict(errors, warnings);
+    }
+
+    /** Judges a default as a value that an update keeps, and then as a new one. */
+    void checkDefault(RuleNode rules, String path, JsonNode value) {
+        int known = errors.size();
+        visit(rules, path, value, value, Ratchet.NONE);
+        if (errors.size() == known) {
+            visit(rules, path, value, MissingNode.getInstance(), Ratchet.NONE);
+        }
+    }
+
+    List<FieldError> errors() {
+        return List.copyOf(errors);
     }
 
     /**
@@ -47,19 +62,17 @@ final class RuleWalk {
             return;
         }
         rules(node, path, value, old.isNull() ? MissingNode.getInstance() : old, ratchet);
-        for (var part : node.allOf()) {
-            visit(part, path, value, old, ratchet.allOf());
-        }
+
         if (value instanceof ObjectNode object) {
             fields(node, path, object, old, ratchet);
         } else if (value.isArray() && node.elements().isPresent()) {
-            var list = new Correlation(value, old, node.schema());
+            var list = Correlation.of(value, old, node.schema().declaration());
             for (int i = 0; i < value.size() && !ended; i++) {
                 visit(
                         node.elements().get(),
                         path + "[" + i + "]",
                         value.get(i),
-                        list.elementByKey(value.get(i)).orElse(MissingNode.getInstance()),
+                        list.index(i).map(Correlation::before).orElse(MissingNode.getInstance()),
                         ratchet.index(i));
             }
         }
@@ -78,7 +91,7 @@ final class RuleWalk {
                     inside.get(),
                     map ? path + "[" + name + "]" : child(path, name),
                     field.getValue(),
-                    node.schema().correlatable() ? old.path(name) : MissingNode.getInstance(),
+                    old.path(name),
                     ratchet.key(name));
         }
     }

@@ -74,7 +74,8 @@ final class SchemaNode {
         return new SchemaNode(openApi, true, "object");
     }
 
-    private static SchemaNode inside(JsonNode openApi, String typeName) {
+    /** The schema of a value within an object. */
+    static SchemaNode inside(JsonNode openApi, String typeName) {
         return new SchemaNode(openApi, embedded(openApi), typeName);
     }
 
@@ -222,11 +223,6 @@ final class SchemaNode {
                 .valueStream()
                 .map(key -> key.asString(""))
                 .toList();
-    }
-
-    /** Whether old and new values of its fields can be told to belong together. */
-    boolean correlatable() {
-        return !declaration.path("x-kubernetes-map-type").asString("").equals("atomic");
     }
 
     /** All types of objects in it. */

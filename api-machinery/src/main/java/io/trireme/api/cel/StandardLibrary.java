@@ -86,7 +86,7 @@ final class StandardLibrary {
             }
             case Optional<?> optional ->
                     optional.isEmpty() ? container : optionalIndex(optional.get(), key);
-            default -> Fault.NO_SUCH_OVERLOAD;
+            default -> Fault.noSuchKey(key);
         };
     }
 
@@ -111,7 +111,7 @@ final class StandardLibrary {
             case MapValue map -> map.find(key);
             case Optional<?> optional ->
                     optional.isEmpty() ? container : optionalIndex(optional.get(), key);
-            default -> Fault.NO_SUCH_OVERLOAD;
+            default -> Optional.empty();
         };
     }
 

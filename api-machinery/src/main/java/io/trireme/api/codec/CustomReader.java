@@ -27,7 +27,11 @@ final class CustomReader {
 
     private final List<String> unknown = new ArrayList<>();
 
-    private CustomReader() {}
+    private final boolean stored;
+
+    private CustomReader(boolean stored) {
+        this.stored = stored;
+    }
 
     /**
      * Changes {@code object}.
@@ -36,7 +40,15 @@ final class CustomReader {
      * @throws Unreadable if metadata can't be read
      */
     static List<String> conform(ObjectNode object, Schema schema) {
-        var reader = new CustomReader();
+        return conform(object, schema, new CustomReader(false));
+    }
+
+    /** As {@link #conform}, but drops the fields of embedded metadata that can't be read. */
+    static void conformStored(ObjectNode object, Schema schema) {
+        var _ = conform(object, schema, new CustomReader(true));
+    }
+
+    private static List<String> conform(ObjectNode object, Schema schema, CustomReader reader) {
         wholeNumbers(object);
         Schema metadata = schema.properties().get("metadata");
         if (metadata != null && object.has("metadata")) {
@@ -108,7 +120,12 @@ final class CustomReader {
         });
     }
 
-    private ObjectNode embedded(JsonNode value, Schema schema, String path) {
+    private JsonNode embedded(JsonNode value, Schema schema, String path) {
+        if (stored && !value.isNull()) {
+            return value instanceof ObjectNode metadata
+                    ? ObjectDecoder.conformStored(metadata, schema)
+                    : value;
+        }
         try {
             return typed(value, schema, path);
         } catch (Unreadable unreadable) {

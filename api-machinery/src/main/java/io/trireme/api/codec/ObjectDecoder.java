@@ -96,6 +96,35 @@ public final class ObjectDecoder {
         return conform(tree, schema, ObjectDecoder::base64OfTree);
     }
 
+    /**
+     * Reads a stored custom resource, or the metadata of one that is embedded. The schema may be
+     * younger than the value, so metadata that can't be read is dropped field by field: one such
+     * object would otherwise fail every list.
+     */
+    public static ObjectNode conformStored(ObjectNode tree, Schema schema) {
+        if (isCustom(schema)) {
+            ObjectNode object = tree.deepCopy();
+            CustomReader.conformStored(object, schema);
+            return object;
+        }
+        return findConformed(tree, schema)
+                .orElseGet(() -> {
+                    ObjectNode readable = NODES.objectNode();
+                    tree.forEachEntry((name, value) ->
+                            findConformed(NODES.objectNode().set(name, value), schema)
+                                    .ifPresent(readable::setAll));
+                    return readable;
+                });
+    }
+
+    private static Optional<ObjectNode> findConformed(ObjectNode tree, Schema schema) {
+        try {
+            return Optional.of(conform(tree, schema).object());
+        } catch (ApiStatusException _) {
+            return Optional.empty();
+        }
+    }
+
     private static String base64OfTree(JsonParser parser) {
         return GoBase64.canonical(parser.getString());
     }
@@ -118,8 +147,11 @@ public final class ObjectDecoder {
             return new Decoded(object, List.of(), errors.list());
         }
         ObjectNode header = NODES.objectNode();
-        tree.optional("kind").ifPresent(kind -> header.set("kind", kind));
-        tree.optional("apiVersion").ifPresent(version -> header.set("apiVersion", version));
+        for (String name : List.of("kind", "apiVersion")) {
+            if (tree.has(name) && schema.properties().containsKey(name)) {
+                header.set(name, tree.get(name));
+            }
+        }
         try (JsonParser parser = tree.traverse(ObjectReadContext.empty())) {
             parser.nextToken();
             SchemaReader reader = new SchemaReader(parser, errors, base64);

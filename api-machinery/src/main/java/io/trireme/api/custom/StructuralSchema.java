@@ -28,8 +28,6 @@ import java.util.function.Supplier;
  */
 public final class StructuralSchema implements Schema {
     private static final String OBJECT_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
-    private static final SortedMap<String, Schema> NO_PROPERTIES =
-            Collections.unmodifiableSortedMap(new TreeMap<>());
 
     private final Supplier<Parts> parts;
 
@@ -37,6 +35,7 @@ public final class StructuralSchema implements Schema {
     private record Parts(
             JsonNode declaration,
             Type type,
+            SortedMap<String, StructuralSchema> declaredProperties,
             SortedMap<String, Schema> properties,
             Optional<Schema> additionalProperties,
             Optional<Schema> items,
@@ -48,10 +47,14 @@ public final class StructuralSchema implements Schema {
 
     private static Parts read(JsonNode declaration, boolean wholeObject) {
         boolean embedded = declaration.path("x-kubernetes-embedded-resource").asBoolean(false);
+        var declared = declaredProperties(declaration);
         return new Parts(
                 declaration,
                 type(declaration),
-                properties(declaration, wholeObject || embedded),
+                declared,
+                wholeObject || embedded
+                        ? withMetadata(declared)
+                        : Collections.unmodifiableSortedMap(declared),
                 additionalProperties(declaration),
                 child(declaration.path("items")),
                 declaration.has("required")
@@ -95,17 +98,21 @@ public final class StructuralSchema implements Schema {
         };
     }
 
-    private static SortedMap<String, Schema> properties(JsonNode json, boolean kubernetesObject) {
-        if (json.path("properties").isEmpty() && !kubernetesObject) {
-            return NO_PROPERTIES;
+    private static SortedMap<String, StructuralSchema> declaredProperties(JsonNode json) {
+        if (json.path("properties").isEmpty()) {
+            return Collections.emptySortedMap();
         }
-        var properties = new TreeMap<String, Schema>();
+        var properties = new TreeMap<String, StructuralSchema>();
         json.path("properties").forEachEntry((name, value) -> properties.put(name, inside(value)));
-        if (kubernetesObject) {
-            properties.computeIfAbsent("apiVersion", _ -> string());
-            properties.computeIfAbsent("kind", _ -> string());
-            properties.put("metadata", SchemaCatalog.builtIn().require(OBJECT_META));
-        }
+        return properties;
+    }
+
+    private static SortedMap<String, Schema> withMetadata(
+            SortedMap<String, StructuralSchema> declared) {
+        var properties = new TreeMap<String, Schema>(declared);
+        properties.computeIfAbsent("apiVersion", _ -> string());
+        properties.computeIfAbsent("kind", _ -> string());
+        properties.put("metadata", SchemaCatalog.builtIn().require(OBJECT_META));
         return Collections.unmodifiableSortedMap(properties);
     }
 
@@ -115,7 +122,8 @@ public final class StructuralSchema implements Schema {
 
     private static Optional<Schema> additionalProperties(JsonNode json) {
         JsonNode values = json.path("additionalProperties");
-        if (values.isBoolean() && values.booleanValue()) {
+        // Where it is false, pruning keeps the fields, so that validation rejects them.
+        if (values.isBoolean()) {
             return Optional.of(inside(JsonNodeFactory.instance.objectNode()));
         }
         return child(values);
@@ -169,6 +177,11 @@ public final class StructuralSchema implements Schema {
     @Override
     public SortedMap<String, Schema> properties() {
         return parts.get().properties();
+    }
+
+    /** As declared: without apiVersion, kind and metadata unless the schema names them. */
+    SortedMap<String, StructuralSchema> declaredProperties() {
+        return parts.get().declaredProperties();
     }
 
     @Override

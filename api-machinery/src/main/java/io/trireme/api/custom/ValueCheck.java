@@ -2,6 +2,7 @@ package io.trireme.api.custom;
 
 import com.google.re2j.Pattern;
 
+import io.trireme.api.schema.Correlation;
 import io.trireme.api.status.FieldError;
 import io.trireme.api.text.GoPattern;
 import io.trireme.api.text.GoText;
@@ -40,8 +41,12 @@ public final class ValueCheck {
     public static List<FieldError> check(
             StructuralSchema schema, ObjectNode object, Optional<ObjectNode> before) {
         var found = new Findings("");
-        new ValueCheck().value(schema.declaration(), object, before.orElse(null), "", found);
-        return withStructure(schema, object, before, found);
+        var past = before.map(old -> Correlation.ofObject(object, old, schema.declaration()));
+        new ValueCheck().value(schema.declaration(), object, past, "", found);
+        var errors = new ArrayList<>(found.errors());
+        EmbeddedCheck.check(schema, object, "", errors);
+        errors.addAll(newDuplicates(schema, object, before));
+        return errors;
     }
 
     /**
@@ -55,41 +60,44 @@ public final class ValueCheck {
                     .value(
                             schema.declaration().path("properties").path("status"),
                             object.get("status"),
-                            before.get("status"),
+                            Correlation.ofObject(object, before, schema.declaration())
+                                    .key("status"),
                             "",
                             found);
         }
-        return withStructure(schema, object, Optional.of(before), found);
+        var errors = new ArrayList<>(found.errors());
+        errors.addAll(newDuplicates(schema, object, Optional.of(before)));
+        return errors;
     }
 
-    private static List<FieldError> withStructure(
-            StructuralSchema schema,
-            ObjectNode object,
-            Optional<ObjectNode> before,
-            Findings found) {
-        var errors = new ArrayList<>(found.errors());
-        EmbeddedCheck.check(schema, object, "", errors);
+    /** An object that had duplicates in some list may have any. */
+    private static List<FieldError> newDuplicates(
+            StructuralSchema schema, ObjectNode object, Optional<ObjectNode> before) {
         var twice = ListCheck.check(schema, object);
-        boolean tolerated = before.isPresent() && !ListCheck.check(schema, before.get()).isEmpty();
-        if (!tolerated) {
-            errors.addAll(twice);
-        }
-        return errors;
+        boolean tolerated =
+                !twice.isEmpty()
+                        && before.isPresent()
+                        && !ListCheck.check(schema, before.get()).isEmpty();
+        return tolerated ? List.of() : twice;
     }
 
     /** What a schema holds against a value that stands in a field of another object. */
     static List<FieldError> check(JsonNode declaration, JsonNode value, String field) {
         var found = new Findings(field);
-        new ValueCheck().value(declaration, value, null, "", found);
+        new ValueCheck().value(declaration, value, Optional.empty(), "", found);
         return found.errors();
     }
 
     /**
-     * @param before the value's predecessor, or null if there is none that corresponds to it
+     * @param before empty if no predecessor corresponds to the value
      */
     private void value(
-            JsonNode schema, JsonNode value, JsonNode before, String path, Findings found) {
-        if (before != null && before.equals(value)) {
+            JsonNode schema,
+            JsonNode value,
+            Optional<Correlation> before,
+            String path,
+            Findings found) {
+        if (Correlation.isUnchanged(before)) {
             return;
         }
         if (value.isNull()) {
@@ -213,18 +221,16 @@ public final class ValueCheck {
     }
 
     private void list(
-            JsonNode schema, JsonNode list, JsonNode before, String path, Findings found) {
+            JsonNode schema,
+            JsonNode list,
+            Optional<Correlation> before,
+            String path,
+            Findings found) {
         var items = SchemaKeys.child(schema, "items");
         if (items.isPresent()) {
-            var predecessors = Predecessors.of(schema, before);
             for (int i = 0; i < list.size(); i++) {
-                var element = list.get(i);
-                value(
-                        items.get(),
-                        element,
-                        predecessors.find(element),
-                        path + "[" + i + "]",
-                        found);
+                var past = before.isPresent() ? before.get().index(i) : before;
+                value(items.get(), list.get(i), past, path + "[" + i + "]", found);
             }
         }
         var min = SchemaKeys.count(schema, "minItems");
@@ -270,7 +276,11 @@ public final class ValueCheck {
     }
 
     private void object(
-            JsonNode schema, ObjectNode object, JsonNode before, String path, Findings found) {
+            JsonNode schema,
+            ObjectNode object,
+            Optional<Correlation> before,
+            String path,
+            Findings found) {
         var min = SchemaKeys.count(schema, "minProperties");
         var max = SchemaKeys.count(schema, "maxProperties");
         if (min.isPresent() && object.size() < min.get()) {
@@ -302,7 +312,7 @@ public final class ValueCheck {
             JsonNode schema,
             Set<String> named,
             ObjectNode object,
-            JsonNode before,
+            Optional<Correlation> before,
             String path,
             Findings found) {
         var additional = schema.path("additionalProperties");
@@ -322,8 +332,8 @@ public final class ValueCheck {
         });
     }
 
-    private static JsonNode field(JsonNode before, String name) {
-        return before == null ? null : before.get(name);
+    private static Optional<Correlation> field(Optional<Correlation> before, String name) {
+        return before.flatMap(object -> object.key(name));
     }
 
     private void combined(JsonNode schema, JsonNode value, String path, Findings found) {
@@ -339,7 +349,7 @@ public final class ValueCheck {
 
     private Findings alternative(JsonNode schema, JsonNode value, String path, Findings found) {
         var findings = found.part();
-        value(schema, value, null, path, findings);
+        value(schema, value, Optional.empty(), path, findings);
         return findings;
     }
 

@@ -5,6 +5,7 @@ import io.trireme.api.GroupVersionKind;
 import io.trireme.api.Lazy;
 import io.trireme.api.codec.SelectedFields;
 import io.trireme.api.custom.StructuralSchema;
+import io.trireme.api.discovery.VersionOrder;
 import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.StatusConditions;
 import io.trireme.api.kinds.extension.CustomResourceRules;
@@ -90,6 +91,7 @@ public final class CustomDefinition {
     private final StructuralSchema storageSchema;
     private final SortedMap<String, StructuralSchema> schemas;
     private final List<CustomVersion> versions;
+    private final CustomVersion stored;
 
     /**
      * @param whole the same with its schemas
@@ -120,6 +122,11 @@ public final class CustomDefinition {
                         .filter(version -> Fields.flag(version, "served"))
                         .map(this::version)
                         .toList();
+        stored =
+                versions.stream()
+                        .filter(one -> one.definition().kind().version().equals(storageVersion))
+                        .findFirst()
+                        .orElseGet(() -> version(storage));
     }
 
     /**
@@ -204,6 +211,11 @@ public final class CustomDefinition {
         return versions;
     }
 
+    /** The storage version, whether it is served or not. */
+    public CustomVersion stored() {
+        return stored;
+    }
+
     private CustomVersion version(ObjectNode version) {
         var schema = schemas.get(apiVersion(Fields.text(version, "name")));
         var kind =
@@ -231,6 +243,7 @@ public final class CustomDefinition {
                                 new CustomTraits(
                                         storageVersion,
                                         scalePaths(version),
+                                        declaredFields(version),
                                         deprecationWarning(version, kind),
                                         terminating)));
         var rules = new CustomResourceRules(kind, schema, version, CelRuleEvaluation.of(schema));
@@ -282,12 +295,30 @@ public final class CustomDefinition {
                 : Arrays.asList(jsonPath.substring(1).split("\\.", -1));
     }
 
-    private static String deprecationWarning(ObjectNode version, GroupVersionKind kind) {
+    private String deprecationWarning(ObjectNode version, GroupVersionKind kind) {
         if (!Fields.flag(version, "deprecated")) {
             return "";
         }
         String own = Fields.text(version, "deprecationWarning");
-        return own.isEmpty() ? kind.groupVersion() + " " + kind.kind() + " is deprecated" : own;
+        if (!own.isEmpty()) {
+            return own;
+        }
+        String advice =
+                Fields.objects(spec, "versions").stream()
+                        .filter(other ->
+                                Fields.flag(other, "served") && !Fields.flag(other, "deprecated"))
+                        .map(other -> Fields.text(other, "name"))
+                        .min(VersionOrder.STABLE_FIRST)
+                        .filter(best -> VersionOrder.STABLE_FIRST.compare(best, kind.version()) < 0)
+                        .map(best -> "; use " + apiVersion(best) + " " + kind.kind())
+                        .orElse("");
+        return kind.groupVersion() + " " + kind.kind() + " is deprecated" + advice;
+    }
+
+    private static List<String> declaredFields(ObjectNode version) {
+        return Fields.objects(version, "selectableFields").stream()
+                .map(field -> Fields.text(field, "jsonPath").substring(1))
+                .toList();
     }
 
     private SortedMap<String, List<String>> selectableFields(ObjectNode version) {
@@ -296,8 +327,7 @@ public final class CustomDefinition {
         if (Fields.text(spec, "scope").equals("Namespaced")) {
             fields.put("metadata.namespace", List.of("metadata", "namespace"));
         }
-        for (var field : Fields.objects(version, "selectableFields")) {
-            String path = Fields.text(field, "jsonPath").substring(1);
+        for (String path : declaredFields(version)) {
             fields.put(path, Arrays.asList(path.split("\\.", -1)));
         }
         return fields;

@@ -3,6 +3,7 @@ package io.trireme.api.definition;
 import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.StatusConditions;
 import io.trireme.api.kinds.extension.ApiApproval;
+import io.trireme.api.kinds.extension.CustomConversionCheck;
 
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -49,7 +50,8 @@ public final class DefinitionStatus {
 
     /**
      * Accepts the names that no other definition of the group has, and establishes a definition
-     * once all are accepted. A definition that is established stays so.
+     * once all are accepted and its conversion webhook can be trusted. A definition that is
+     * established stays so.
      *
      * @param others other definitions, of any group
      * @param now as in {@code lastTransitionTime}
@@ -92,20 +94,27 @@ public final class DefinitionStatus {
                                 "NoConflicts",
                                 "no conflicts found")));
         if (!StatusConditions.isTrue(crd, CustomDefinition.ESTABLISHED)) {
-            set(
-                    conflict.isEmpty()
-                            ? new Condition(
-                                    CustomDefinition.ESTABLISHED,
-                                    "True",
-                                    "InitialNamesAccepted",
-                                    "the initial names have been accepted")
-                            : new Condition(
-                                    CustomDefinition.ESTABLISHED,
-                                    "False",
-                                    "NotAccepted",
-                                    "not all names are accepted"));
+            set(establishment(conflict.isEmpty()));
         }
         approval().ifPresent(this::set);
+    }
+
+    private Condition establishment(boolean namesAccepted) {
+        String type = CustomDefinition.ESTABLISHED;
+        if (!namesAccepted) {
+            return new Condition(type, "False", "NotAccepted", "not all names are accepted");
+        }
+        return CustomConversionCheck.hasUnusableBundle(crd)
+                ? new Condition(
+                        type,
+                        "False",
+                        "InvalidCABundle",
+                        "The conversion webhook CABundle is invalid")
+                : new Condition(
+                        type,
+                        "True",
+                        "InitialNamesAccepted",
+                        "the initial names have been accepted");
     }
 
     /** Each name by itself, as Kubernetes does; the last conflict is the one that is told. */

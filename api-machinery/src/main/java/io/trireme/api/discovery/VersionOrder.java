@@ -7,11 +7,11 @@ import java.util.regex.Pattern;
  * Kubernetes' order of versions: v2, v1, v1beta2, v1beta1, v1alpha1, and then whatever is no such
  * version, by name.
  */
-final class VersionOrder {
+public final class VersionOrder {
     private static final Pattern VERSION =
             Pattern.compile("v(\\d{1,9})(?:(alpha|beta)(\\d{1,9}))?");
 
-    static final Comparator<String> STABLE_FIRST =
+    public static final Comparator<String> STABLE_FIRST =
             Comparator.comparingInt(VersionOrder::stability)
                     .reversed()
                     .thenComparing(Comparator.comparingInt(version -> -number(version, 1)))

@@ -13,6 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -56,6 +57,11 @@ final class Components {
      * @throws IllegalArgumentException if the schema is neither a named one nor a custom one
      */
     ObjectNode reference(GroupVersionKind kind, Schema schema) {
+        return reference(kind, schema, List.of());
+    }
+
+    /** As above, of a custom kind that declares selectable fields. */
+    ObjectNode reference(GroupVersionKind kind, Schema schema, List<String> selectableFields) {
         if (schema.definitionName().isPresent()) {
             return reference(schema.definitionName().get());
         }
@@ -66,6 +72,11 @@ final class Components {
         if (!schemas.containsKey(name)) {
             ObjectNode json = new CustomSchemaJson(this, descriptions).render(custom);
             json.putArray(KINDS).add(kindJson(kind));
+            for (String path : selectableFields) {
+                json.withArrayProperty("x-kubernetes-selectable-fields")
+                        .addObject()
+                        .put("fieldPath", path);
+            }
             schemas.put(name, json);
         }
         return NODES.objectNode().put("$ref", REFERENCE + name);

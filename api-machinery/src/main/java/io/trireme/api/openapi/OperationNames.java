@@ -105,7 +105,12 @@ final class OperationNames {
     }
 
     ObjectNode object(ResourceDefinition resource) {
-        return components.reference(resource.kind(), resource.schema());
+        return components.reference(
+                resource.kind(),
+                resource.schema(),
+                resource.custom()
+                        .map(ResourceDefinition.CustomTraits::selectableFields)
+                        .orElse(List.of()));
     }
 
     ObjectNode list(ResourceDefinition resource) {

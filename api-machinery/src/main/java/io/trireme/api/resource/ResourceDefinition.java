@@ -63,6 +63,7 @@ public record ResourceDefinition(
      *
      * @param storageVersion the version in whose form objects are stored
      * @param scale where the subresource {@code scale} finds its values
+     * @param selectableFields in the order of their declaration
      * @param deprecationWarning what each use of this version is answered with; empty if it is not
      *     deprecated
      * @param terminating whether it is being deleted: no more objects may be created
@@ -70,6 +71,7 @@ public record ResourceDefinition(
     public record CustomTraits(
             String storageVersion,
             Optional<ScalePaths> scale,
+            List<String> selectableFields,
             String deprecationWarning,
             boolean terminating) {}
 

@@ -24,28 +24,33 @@ public final class Pruning {
      */
     public static List<String> removeUnknown(JsonNode value, Schema schema) {
         var pruning = new Pruning();
-        pruning.value(value, schema, "");
+        pruning.value(value, schema, false, "");
         return pruning.unknown.stream().sorted().toList();
     }
 
-    private void value(JsonNode value, Schema schema, String path) {
+    /**
+     * @param inPreservingList whether a list around it keeps unknown fields, which holds for its
+     *     elements too
+     */
+    private void value(JsonNode value, Schema schema, boolean inPreservingList, String path) {
         if (schema.definitionName().isPresent()) {
             return;
         }
+        boolean preserves = inPreservingList || schema.preservesUnknownFields();
         if (value instanceof ObjectNode object) {
             for (String name : List.copyOf(object.propertyNames())) {
                 String at = path.isEmpty() ? name : path + "." + name;
                 var field = find(schema, name);
                 if (field.isPresent()) {
-                    value(object.get(name), field.get(), at);
-                } else if (!schema.preservesUnknownFields()) {
+                    value(object.get(name), field.get(), false, at);
+                } else if (!preserves) {
                     object.remove(name);
                     unknown.add(at);
                 }
             }
         } else if (value instanceof ArrayNode array && schema.items().isPresent()) {
             for (int i = 0; i < array.size(); i++) {
-                value(array.get(i), schema.items().get(), path + "[" + i + "]");
+                value(array.get(i), schema.items().get(), preserves, path + "[" + i + "]");
             }
         }
     }

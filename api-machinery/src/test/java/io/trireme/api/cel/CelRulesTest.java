@@ -108,20 +108,43 @@ class CelRulesTest {
     }
 
     @Test
-    void mapsAndAllOfAreVisited() {
+    void valuesOfMapsAreVisited() {
         var rules =
                 rules(
                         """
-                        {"type":"object",
-                         "additionalProperties":{"type":"string",
-                          "x-kubernetes-validations":[{"rule":"self.size() < 3"}]},
-                         "allOf":[{"x-kubernetes-validations":[{"rule":"'a' in self"}]}]}
+                        {"type":"object","additionalProperties":{"type":"string",
+                          "x-kubernetes-validations":[{"rule":"self.size() < 3"}]}}
                         """);
         assertEquals(
-                List.of(
-                        "spec: Invalid value: failed rule: 'a' in self",
-                        "spec[b]: Invalid value: \"long\": failed rule: self.size() < 3"),
+                List.of("spec[b]: Invalid value: \"long\": failed rule: self.size() < 3"),
                 errors(rules, "{\"b\":\"long\"}", ""));
+    }
+
+    @Test
+    void transitionRuleWorksInAnAtomicObject() {
+        String spec =
+                """
+                {"type":"object","x-kubernetes-map-type":"atomic","properties":{
+                 "name":{"type":"string","maxLength":9,
+                  "x-kubernetes-validations":[{"rule":"self == oldSelf"}]}}}
+                """;
+        assertEquals(List.of(), CelCheck.declared(json(spec), "s"));
+        assertEquals(1, errors(rules(spec), "{\"name\":\"b\"}", "{\"name\":\"a\"}").size());
+    }
+
+    @Test
+    void reorderedMapListLeavesTheObjectAroundItUnchanged() {
+        var rules =
+                rules(
+                        """
+                        {"type":"object","x-kubernetes-validations":[{"rule":"size(self.l) < 2"}],
+                         "properties":{"l":{"type":"array","x-kubernetes-list-type":"map",
+                          "x-kubernetes-list-map-keys":["k"],
+                          "items":{"type":"object","properties":{"k":{"type":"integer"}}}}}}
+                        """);
+        assertEquals(
+                List.of(),
+                errors(rules, "{\"l\":[{\"k\":2},{\"k\":1}]}", "{\"l\":[{\"k\":1},{\"k\":2}]}"));
     }
 
     @Test

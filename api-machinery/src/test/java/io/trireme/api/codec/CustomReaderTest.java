@@ -32,6 +32,9 @@ class CustomReaderTest {
                                        "properties": {"a": {"type": "string"}}}},
                                       "map": {"type": "object", "additionalProperties":
                                        {"type": "object", "properties": {"a": {"type": "string"}}}},
+                                      "freeList": {"type": "array", "items": {"type": "object"},
+                                       "x-kubernetes-preserve-unknown-fields": true},
+                                      "closed": {"type": "object", "additionalProperties": false},
                                       "free": {"type": "object", "properties": {
                                        "known": {"type": "object", "properties": {}}},
                                        "x-kubernetes-preserve-unknown-fields": true},
@@ -169,5 +172,25 @@ class CustomReaderTest {
         assertEquals("{}", spec(decoded).toString());
         assertEquals(List.of("unknown field \"spec.z\""), decoded.fieldErrors());
         assertEquals(1, tree.get("spec").get("z").intValue());
+    }
+
+    @Test
+    void listThatPreservesUnknownFieldsKeepsThoseOfItsElements() {
+        assertEquals(
+                "[{\"a\":1}]", spec(box("{'freeList': [{'a': 1}]}")).get("freeList").toString());
+    }
+
+    @Test
+    void forbiddenPropertyIsLeftToValidation() {
+        assertEquals("{\"a\":1}", spec(box("{'closed': {'a': 1}}")).get("closed").toString());
+    }
+
+    @Test
+    void metadataHasNoKind() {
+        assertEquals(
+                "{}",
+                spec(box("{'object': {'metadata': {'kind': 'K'}}}"))
+                        .at("/object/metadata")
+                        .toString());
     }
 }

@@ -135,4 +135,27 @@ class ValueCheckTest {
         assertTimeoutPreemptively(
                 Duration.ofSeconds(10), () -> assertEquals(1, wrong(schema, text).size()));
     }
+
+    @Test
+    void reorderedMapListMayStayTooLong() {
+        var schema =
+                schema(
+                        """
+                        {'type': 'array', 'maxItems': 1, 'x-kubernetes-list-type': 'map',
+                         'x-kubernetes-list-map-keys': ['k'],
+                         'items': {'type': 'object', 'properties': {'k': {'type': 'integer'}}}}
+                        """);
+        assertEquals(List.of(), wrong(schema, "[{'k': 2}, {'k': 1}]", "[{'k': 1}, {'k': 2}]"));
+        assertEquals(1, wrong(schema, "[{'k': 3}, {'k': 1}]", "[{'k': 1}, {'k': 2}]").size());
+    }
+
+    @Test
+    void apiVersionIsNeverRatcheted() {
+        var schema =
+                StructuralSchema.ofObject(
+                        object(
+                                "{'type': 'object', 'properties': {'apiVersion': {'type': 'string', 'pattern': 'v1'}}}"));
+        var object = object("{'apiVersion': 'e.com/v2'}");
+        assertEquals(1, ValueCheck.check(schema, object, Optional.of(object)).size());
+    }
 }

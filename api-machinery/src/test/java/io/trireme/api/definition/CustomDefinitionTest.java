@@ -68,7 +68,7 @@ final class CustomDefinitionTest {
         assertEquals("t.example.com/v1", definition.storageApiVersion());
         assertEquals("foos.t.example.com", definition.groupResource().toString());
         assertEquals(
-                "t.example.com/v1beta1 Foo is deprecated",
+                "t.example.com/v1beta1 Foo is deprecated; use t.example.com/v1 Foo",
                 version(1).definition().custom().orElseThrow().deprecationWarning());
         assertEquals("v1", version(1).definition().storageKind().version());
         assertEquals(Set.of("scale", "status"), version(0).definition().subresources().keySet());

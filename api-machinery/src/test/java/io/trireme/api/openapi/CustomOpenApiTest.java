@@ -28,6 +28,8 @@ final class CustomOpenApiTest {
                                                             {"spec": {"group": "shop.example.com",
                                                               "scope": "Namespaced", "versions": [
                                                                {"name": "v1", "served": true,
+                                                                "selectableFields": [
+                                                                 {"jsonPath": ".spec.size"}],
                                                                 "storage": true, "schema": {
                                                                  "openAPIV3Schema": {
                                                                   "type": "object", "properties": {
@@ -99,5 +101,13 @@ final class CustomOpenApiTest {
                 Json.parse(DOCUMENTS.v3(V1))
                         .path("paths")
                         .has("/apis/shop.example.com/v1/namespaces/{namespace}/widgets/{name}"));
+    }
+
+    @Test
+    void selectableFieldsAreListed() {
+        String key = "x-kubernetes-selectable-fields";
+        var v2 = Json.parse(DOCUMENTS.v2()).at("/definitions/com.example.shop.v1.Widget");
+        assertEquals("[{\"fieldPath\":\"spec.size\"}]", v3().path(key).toString());
+        assertEquals(v3().path(key), v2.path(key));
     }
 }

@@ -347,11 +347,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
             return subresourceVerbs.bind(pods, request, info, user, form);
         }
         var resource = found.orElseThrow(() -> notFound(info.groupVersion(), info.resource()));
-        boolean outsideNamespace =
-                resource.definition().namespaced()
-                        ? info.namespace().isEmpty() && !info.name().isEmpty() && isObjectPath(info)
-                        : !info.namespace().isEmpty() && !info.resource().equals("namespaces");
-        if (outsideNamespace) {
+        if (isOutOfScope(resource.definition(), info)) {
             if (resource.definition().custom().isPresent()) {
                 return TextReply.pageNotFound();
             }
@@ -367,8 +363,17 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
         }
     }
 
-    private static boolean isObjectPath(RequestInfo info) {
-        return info.parts().size() > 1;
+    /**
+     * Whether the path has a namespace although the resource has none, or lacks one that it needs.
+     */
+    private static boolean isOutOfScope(ResourceDefinition definition, RequestInfo info) {
+        boolean custom = definition.custom().isPresent();
+        if (!definition.namespaced()) {
+            return !info.namespace().isEmpty() && (custom || !info.resource().equals("namespaces"));
+        }
+        boolean ofObject = !info.name().isEmpty() && info.parts().size() > 1;
+        boolean reads = info.verb().equals("list") || info.verb().equals("watch");
+        return info.namespace().isEmpty() && (ofObject || (custom && !reads));
     }
 
     /** {@code POST …/bindings}, the way before the pods' own subresource. */

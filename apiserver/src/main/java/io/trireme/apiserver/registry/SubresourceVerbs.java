@@ -158,6 +158,7 @@ final class SubresourceVerbs {
                 patch
                         ? Patching.Type.of(BodyFormats.mediaType(request.headers()))
                         : Patching.Type.MERGE;
+        Verbs.requirePatch(type, resource);
         boolean apply = type == Patching.Type.APPLY;
         String optionsKind = apply ? "ApplyOptions" : patch ? "PatchOptions" : "UpdateOptions";
         var options = WriteOptions.of(request.query(), optionsKind);

@@ -298,7 +298,7 @@ final class Verbs {
     }
 
     /** What lists merge by is not known of custom resources. */
-    private static void requirePatch(Patching.Type type, Resource resource) {
+    static void requirePatch(Patching.Type type, Resource resource) {
         if (type == Patching.Type.STRATEGIC && resource.definition().custom().isPresent()) {
             throw Failures.unknownBody(
                     "application/json-patch+json, application/merge-patch+json,"

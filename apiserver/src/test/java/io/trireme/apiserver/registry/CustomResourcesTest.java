@@ -8,12 +8,14 @@ import com.google.common.util.concurrent.Uninterruptibles;
 
 import io.trireme.api.GroupResource;
 import io.trireme.apiserver.HttpHeaders;
+import io.trireme.serving.http.TestPki;
 import io.trireme.store.memory.InMemoryStore;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 
@@ -265,14 +267,9 @@ final class CustomResourcesTest {
         try (var registry = TestRegistry.open()) {
             define(registry);
             create(registry, "a", "red");
-            var answer =
-                    registry.call(
-                            "PATCH",
-                            WIDGETS + "/a",
-                            HttpHeaders.of(
-                                    "Content-Type", "application/strategic-merge-patch+json"),
-                            "{}");
-            assertEquals(415, answer.status());
+            assertEquals(415, registry.patch("strategic-merge", WIDGETS + "/a", "{}").status());
+            assertEquals(
+                    415, registry.patch("strategic-merge", WIDGETS + "/a/scale", "{}").status());
         }
     }
 
@@ -367,6 +364,119 @@ final class CustomResourcesTest {
 
                 assertEquals("ADDED", watch.await(1).getFirst().path("type").asString());
             }
+        }
+    }
+
+    @Test
+    void onlyListsAndWatchesWorkWithoutANamespace() throws Exception {
+        try (var registry = TestRegistry.open()) {
+            define(registry);
+            String all = "/apis/shop.example.com/v1/widgets";
+
+            assertEquals(200, registry.get(all).status());
+            assertEquals(404, registry.call("POST", all, "{}").status());
+            assertEquals(404, registry.call("DELETE", all, "").status());
+        }
+    }
+
+    @Test
+    void metadataIsServedInProtobuf() throws Exception {
+        try (var registry = TestRegistry.open()) {
+            define(registry);
+            create(registry, "a", "red");
+            String protobuf = "application/vnd.kubernetes.protobuf";
+            String partial = protobuf + ";as=PartialObjectMetadata%s;g=meta.k8s.io;v=v1";
+            var ofOne = HttpHeaders.of("Accept", partial.formatted(""));
+
+            var one = registry.call("GET", WIDGETS + "/a", ofOne, "");
+            var list =
+                    registry.call(
+                            "GET",
+                            WIDGETS,
+                            HttpHeaders.of("Accept", partial.formatted("List")),
+                            "");
+
+            assertEquals("a", ProtobufBodies.object(one.bytes()).at("/metadata/name").asString());
+            assertEquals(
+                    "a",
+                    ProtobufBodies.object(list.bytes()).at("/items/0/metadata/name").asString());
+            assertEquals(
+                    406,
+                    registry.call("GET", WIDGETS, HttpHeaders.of("Accept", protobuf), "").status());
+            assertEquals(200, registry.call("DELETE", WIDGETS + "/a", ofOne, "").status());
+        }
+    }
+
+    @Test
+    void objectIsStillListedWhenItsFieldBecomesAnEmbeddedResource() throws Exception {
+        try (var registry = TestRegistry.open()) {
+            define(registry);
+            String declare =
+                    """
+                    [{"op": "add", "path": "%s/properties/pod", "value": {"type": "object",
+                      "x-kubernetes-preserve-unknown-fields": true, "x-kubernetes-embedded-resource": %s}}]
+                    """;
+            change(registry, declare.formatted(SPEC_SCHEMA, false));
+            create(registry, "a", "red");
+            registry.patch(
+                    "merge",
+                    WIDGETS + "/a",
+                    """
+                    {"spec": {"pod": {"metadata": {"name": "p", "labels": 1}}}}
+                    """);
+
+            change(registry, declare.formatted(SPEC_SCHEMA, true));
+
+            assertEquals(
+                    "{\"name\":\"p\"}",
+                    registry.get(WIDGETS).json().at("/items/0/spec/pod/metadata").toString());
+        }
+    }
+
+    @Test
+    void definitionWaitsForAUsableCaBundleAndKeepsIt() throws Exception {
+        String conversion =
+                """
+                "conversion": {"strategy": "Webhook", "webhook": {"conversionReviewVersions": ["v1"],
+                 "clientConfig": {"url": "https://127.0.0.1:1", "caBundle": "Cg=="}}}, "scope":
+                """;
+        String path = DEFINITIONS + "/widgets.shop.example.com";
+        String setBundle =
+                """
+                [{"op": "add", "path": "/spec/conversion/webhook/clientConfig/caBundle", "value": "%s"}]
+                """;
+        try (var registry = TestRegistry.open()) {
+            assertEquals(
+                    201,
+                    registry.call("POST", DEFINITIONS, DEFINITION.replace("\"scope\":", conversion))
+                            .status());
+            await(() -> registry.get(path).body().contains("InvalidCABundle"));
+            assertFalse(established(registry));
+
+            change(registry, setBundle.formatted(new TestPki("CN=ca").caBundle()));
+            await(() -> established(registry));
+
+            var broken = registry.patch("json", path, setBundle.formatted("Cg=="));
+            assertEquals(
+                    "spec.conversion.webhookClientConfig.caBundle",
+                    broken.text("/details/causes/0/field"));
+        }
+    }
+
+    @Test
+    void warningOfADeprecatedVersionNamesANewerOne() throws Exception {
+        try (var registry = TestRegistry.open()) {
+            define(registry);
+            change(
+                    registry,
+                    """
+                    [{"op": "add", "path": "/spec/versions/0/deprecated", "value": true}]
+                    """);
+
+            assertEquals(
+                    List.of(
+                            "299 - \"shop.example.com/v1 Widget is deprecated; use shop.example.com/v2 Widget\""),
+                    registry.get(WIDGETS).headers().all("Warning"));
         }
     }
 }

@@ -197,4 +197,21 @@ final class DefinitionCleanupTest {
         await(() -> registry.get(namesake).status() == 404);
         assertEquals(200, registry.get(policies.formatted("v1") + "/deny").status());
     }
+
+    @Test
+    void objectsOfADefinitionThatServesNoVersionAreDeletedWithIt() throws Exception {
+        define("retired");
+        create("retired", "a", "");
+        String unserve =
+                """
+                [{"op": "replace", "path": "/spec/versions/0/served", "value": false}]
+                """;
+        assertEquals(200, registry.patch("json", definition("retired"), unserve).status());
+
+        assertEquals(200, registry.call("DELETE", definition("retired"), "").status());
+        await(() -> registry.get(definition("retired")).status() == 404);
+
+        define("retired");
+        assertEquals("[]", registry.get(objects("retired")).json().path("items").toString());
+    }
 }

@@ -4,16 +4,18 @@ import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.Problems;
 import io.trireme.api.kinds.admission.WebhookClientCheck;
 import io.trireme.api.names.Names;
+import io.trireme.api.pem.PeerCertificates;
 import io.trireme.api.status.FieldError;
 import io.trireme.api.text.GoText;
 
 import tools.jackson.databind.JsonNode;
 
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 
 /** How objects of a CustomResourceDefinition get from one version to another. */
-final class CustomConversionCheck {
+public final class CustomConversionCheck {
     private static final String FIELD = "spec.conversion";
     private static final String CLIENT = FIELD + ".webhookClientConfig";
     private static final String REVIEWS = FIELD + ".conversionReviewVersions";
@@ -45,6 +47,30 @@ final class CustomConversionCheck {
         if (!reviews.isEmpty()) {
             problems.forbidden(REVIEWS, detail);
         }
+    }
+
+    /** Whether a definition's conversion webhook has a CA bundle that holds no certificate. */
+    public static boolean hasUnusableBundle(JsonNode definition) {
+        String bundle = bundle(definition);
+        return !bundle.isEmpty()
+                && PeerCertificates.bundle(Base64.getDecoder().decode(bundle)).isEmpty();
+    }
+
+    /**
+     * Keeps an update from breaking a webhook that works. A new definition may have a placeholder,
+     * which a controller replaces.
+     */
+    static void checkBundleOfEstablished(JsonNode definition, JsonNode before, Problems problems) {
+        if (hasUnusableBundle(definition) && !hasUnusableBundle(before)) {
+            problems.invalid(
+                    CLIENT + ".caBundle",
+                    bundle(definition),
+                    "unable to load root certificates: no certificate in PEM form");
+        }
+    }
+
+    private static String bundle(JsonNode definition) {
+        return Fields.text(definition, "spec", "conversion", "webhook", "clientConfig", "caBundle");
     }
 
     private static void client(JsonNode client, Problems problems) {

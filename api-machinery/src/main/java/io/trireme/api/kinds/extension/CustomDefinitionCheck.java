@@ -49,6 +49,9 @@ final class CustomDefinitionCheck {
 
     void update(ObjectNode before) {
         spec();
+        if (established(before)) {
+            CustomConversionCheck.checkBundleOfEstablished(object, before, problems);
+        }
         immutable(before);
         status();
         storedVersions();

@@ -1,6 +1,7 @@
 package io.trireme.api.kinds.extension;
 
 import io.trireme.api.GroupVersionKind;
+import io.trireme.api.custom.SchemaDefaults;
 import io.trireme.api.custom.StructuralSchema;
 import io.trireme.api.custom.ValueCheck;
 import io.trireme.api.kinds.Fields;
@@ -8,7 +9,6 @@ import io.trireme.api.kinds.KindRules;
 import io.trireme.api.kinds.NameRules;
 import io.trireme.api.kinds.ObjectMetaRules;
 import io.trireme.api.kinds.Problems;
-import io.trireme.api.schema.SchemaDefaults;
 import io.trireme.api.status.FieldError;
 import io.trireme.api.status.FieldError.Reason;
 import io.trireme.api.status.Verdict;
@@ -58,6 +58,11 @@ public final class CustomResourceRules implements KindRules {
                     Reason.TOO_LONG,
                     Reason.TOO_MANY,
                     Reason.TYPE_INVALID);
+
+    private static final String SELECTOR = "labelSelectorPath";
+    private static final List<String> SCALE_PATHS =
+            List.of("specReplicasPath", "statusReplicasPath", SELECTOR);
+    private static final List<String> STATUS_SCALE_PATHS = List.of("statusReplicasPath", SELECTOR);
 
     private final GroupVersionKind kind;
     private final StructuralSchema schema;
@@ -141,6 +146,7 @@ public final class CustomResourceRules implements KindRules {
         }
         ObjectMetaRules.check(object, NameRules.SUBDOMAIN, problems);
         ValueCheck.check(schema, object, Optional.empty()).forEach(problems::add);
+        scaleFields(object, SCALE_PATHS, problems);
         return withRules(object, Optional.empty(), problems).errors();
     }
 
@@ -152,7 +158,10 @@ public final class CustomResourceRules implements KindRules {
     @Override
     public Verdict judgeUpdate(ObjectNode object, ObjectNode before) {
         return checkUpdate(
-                object, before, () -> ValueCheck.check(schema, object, Optional.of(before)));
+                object,
+                before,
+                SCALE_PATHS,
+                () -> ValueCheck.check(schema, object, Optional.of(before)));
     }
 
     @Override
@@ -161,13 +170,17 @@ public final class CustomResourceRules implements KindRules {
     }
 
     private Verdict checkUpdate(
-            ObjectNode object, ObjectNode before, Supplier<List<FieldError>> values) {
+            ObjectNode object,
+            ObjectNode before,
+            List<String> scalePaths,
+            Supplier<List<FieldError>> values) {
         var problems = new Problems(before);
         if (wrongType(object, problems)) {
             return Verdict.of(problems.list());
         }
         ObjectMetaRules.checkUpdate(object, before, problems);
         values.get().forEach(problems::add);
+        scaleFields(object, scalePaths, problems);
         Verdict verdict = withRules(object, Optional.of(before), problems);
         if (!verdict.errors().isEmpty()) {
             return verdict;
@@ -184,7 +197,11 @@ public final class CustomResourceRules implements KindRules {
 
     @Override
     public Verdict judgeStatusUpdate(ObjectNode object, ObjectNode before) {
-        return checkUpdate(object, before, () -> ValueCheck.checkStatus(schema, object, before));
+        return checkUpdate(
+                object,
+                before,
+                STATUS_SCALE_PATHS,
+                () -> ValueCheck.checkStatus(schema, object, before));
     }
 
     private boolean wrongType(ObjectNode object, Problems problems) {
@@ -206,9 +223,6 @@ public final class CustomResourceRules implements KindRules {
     }
 
     private Verdict withRules(ObjectNode object, Optional<ObjectNode> before, Problems problems) {
-        // The order of Kubernetes is: values, replicas, embedded objects, lists; replicas come last
-        // here, since the other three are one check.
-        replicas(object, problems);
         var errors = new ArrayList<>(problems.list());
         if (!evaluation.hasRules()) {
             return Verdict.of(errors);
@@ -227,22 +241,32 @@ public final class CustomResourceRules implements KindRules {
         return new Verdict(errors, found.warnings());
     }
 
-    private void replicas(ObjectNode object, Problems problems) {
-        for (var key : List.of("specReplicasPath", "statusReplicasPath")) {
+    private void scaleFields(ObjectNode object, List<String> keys, Problems problems) {
+        for (String key : keys) {
             String path = Fields.text(scale, key);
-            // Kubernetes takes such a path apart at its dots, whatever else it holds.
-            var value =
-                    Fields.at(object, path.substring(Math.min(1, path.length())).split("\\.", -1));
-            if (!value.isIntegralNumber()) {
+            if (path.isEmpty()) {
                 continue;
             }
-            long replicas = value.longValue();
-            if (replicas < 0) {
-                problems.invalid(path, replicas, "should be a non-negative integer");
-            } else if (replicas > Integer.MAX_VALUE) {
-                problems.invalid(
-                        path, replicas, "should be less than or equal to " + Integer.MAX_VALUE);
+            // Kubernetes takes such a path apart at its dots, whatever else it holds.
+            String[] steps = path.substring(1).split("\\.", -1);
+            var value = Fields.at(object, steps);
+            boolean selector = key.equals(SELECTOR);
+            if (!selector && value.isIntegralNumber()) {
+                replicas(path, value.longValue(), problems);
+            } else if (!value.isMissingNode()
+                    && !(selector && value.isString())
+                    && !value.equals(Fields.at(problems.replaced(), steps))) {
+                problems.invalid(path, value, selector ? "must be a string" : "must be an integer");
             }
+        }
+    }
+
+    private static void replicas(String path, long replicas, Problems problems) {
+        if (replicas < 0) {
+            problems.invalid(path, replicas, "should be a non-negative integer");
+        } else if (replicas > Integer.MAX_VALUE) {
+            problems.invalid(
+                    path, replicas, "should be less than or equal to " + Integer.MAX_VALUE);
         }
     }
 

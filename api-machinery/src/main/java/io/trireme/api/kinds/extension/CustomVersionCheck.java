@@ -131,9 +131,19 @@ final class CustomVersionCheck {
 
     private void schema(JsonNode version, String field, boolean status) {
         var schema = Fields.at(version, "schema", "openAPIV3Schema");
-        if (schema.isObject()) {
+        if (schema.isObject() && !isStored(schema, status)) {
             SchemaCheck.check(schema, field, status, ruleCheck).forEach(problems::add);
         }
+    }
+
+    /**
+     * Whether an update keeps the schema, which may be older than some checks and cost estimates.
+     */
+    private boolean isStored(JsonNode schema, boolean status) {
+        return Fields.objects(problems.replaced(), "spec", "versions").stream()
+                .anyMatch(old ->
+                        (hasStatus(old) || !status)
+                                && schema.equals(Fields.at(old, "schema", "openAPIV3Schema")));
     }
 
     private void warning(JsonNode version, String field) {

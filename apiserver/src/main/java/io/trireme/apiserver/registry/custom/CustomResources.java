@@ -1,6 +1,7 @@
 package io.trireme.apiserver.registry.custom;
 
 import io.trireme.api.definition.CustomDefinition;
+import io.trireme.api.definition.CustomVersion;
 import io.trireme.apiserver.registry.cache.CacheFeed;
 import io.trireme.apiserver.registry.cache.CachedObject;
 import io.trireme.apiserver.registry.cache.WatchCache;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -57,6 +59,7 @@ public final class CustomResources {
             CustomDefinition definition,
             WatchCache cache,
             List<Resource> resources,
+            Resource stored,
             AtomicBoolean superseded) {}
 
     private CustomResources(
@@ -114,7 +117,7 @@ public final class CustomResources {
         present = next;
         var resources = new ArrayList<Resource>();
         next.values().forEach(one -> resources.addAll(one.resources()));
-        served.setCustom(resources);
+        served.setCustom(resources, next.values().stream().map(Served::stored).toList());
         feed.follow(next.values().stream().map(Served::cache).toList());
         previous.forEach((name, old) -> retire(old, next.get(name)));
         someTerminate = next.values().stream().anyMatch(one -> one.definition().terminating());
@@ -176,19 +179,23 @@ public final class CustomResources {
                 before != null && before.definition().servesAs(definition)
                         ? before.superseded()
                         : new AtomicBoolean();
-        var resources =
-                definition.versions().stream()
-                        .map(version ->
-                                new Resource(
-                                        version.definition(),
-                                        version.rules(),
-                                        definition.groupResource(),
-                                        new CustomView(
-                                                version, definition, converter, superseded::get),
-                                        Effects.NONE,
-                                        cache))
-                        .toList();
-        return new Served(object.revision(), definition, cache, resources, superseded);
+        Function<CustomVersion, Resource> resource =
+                version ->
+                        new Resource(
+                                version.definition(),
+                                version.rules(),
+                                definition.groupResource(),
+                                new CustomView(version, definition, converter, superseded::get),
+                                Effects.NONE,
+                                cache);
+        var resources = definition.versions().stream().map(resource).toList();
+        return new Served(
+                object.revision(),
+                definition,
+                cache,
+                resources,
+                resource.apply(definition.stored()),
+                superseded);
     }
 
     /** A cache goes on as long as it holds the right objects and knows what selectors ask for. */

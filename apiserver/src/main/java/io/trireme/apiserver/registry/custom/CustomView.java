@@ -3,12 +3,12 @@ package io.trireme.apiserver.registry.custom;
 import io.trireme.api.Lazy;
 import io.trireme.api.apply.ObjectVersions;
 import io.trireme.api.codec.ObjectDecoder;
+import io.trireme.api.custom.SchemaDefaults;
 import io.trireme.api.custom.StructuralSchema;
 import io.trireme.api.definition.CustomDefinition;
 import io.trireme.api.definition.CustomVersion;
 import io.trireme.api.schema.Pruning;
 import io.trireme.api.schema.Schema;
-import io.trireme.api.schema.SchemaDefaults;
 import io.trireme.api.selector.FieldSelector;
 import io.trireme.apiserver.registry.cache.CachedObject;
 import io.trireme.apiserver.registry.object.ObjectView;
@@ -151,7 +151,7 @@ final class CustomView implements ObjectView, ObjectVersions {
     }
 
     private static ObjectNode pruned(ObjectNode object, StructuralSchema schema) {
-        return ObjectDecoder.conform(object, schema).object();
+        return ObjectDecoder.conformStored(object, schema);
     }
 
     @Override

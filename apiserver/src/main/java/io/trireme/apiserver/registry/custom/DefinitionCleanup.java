@@ -86,14 +86,9 @@ public final class DefinitionCleanup implements Work {
      */
     private Optional<Resource> resource(ObjectNode crd) {
         var definition = CustomDefinition.of(crd);
-        if (!definition.established() || served.isBuiltIn(definition.groupResource())) {
-            return Optional.empty();
-        }
-        return definition.versions().stream()
-                .map(version -> version.definition())
-                .map(one -> served.find(one.kind().groupVersion(), one.plural()))
-                .flatMap(Optional::stream)
-                .findFirst();
+        return definition.established()
+                ? served.findCustomStored(definition.groupResource())
+                : Optional.empty();
     }
 
     private Void delete(Resource resource, CachedObject object) throws InterruptedException {

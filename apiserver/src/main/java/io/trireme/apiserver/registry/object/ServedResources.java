@@ -29,6 +29,7 @@ public final class ServedResources implements ResourceCatalog {
     private record Present(
             Map<Path, Resource> byPath,
             Map<GroupResource, List<Resource>> byStorage,
+            Map<GroupResource, Resource> customStored,
             Set<GroupVersion> versions,
             List<ResourceDefinition> definitions) {}
 
@@ -44,11 +45,15 @@ public final class ServedResources implements ResourceCatalog {
                 builtInDefinitions.stream()
                         .map(definition -> definition.kind().group())
                         .collect(Collectors.toUnmodifiableSet());
-        setCustom(List.of());
+        setCustom(List.of(), List.of());
     }
 
-    /** Takes the place of all custom resources of before. */
-    public void setCustom(Collection<Resource> custom) {
+    /**
+     * Takes the place of all custom resources of before.
+     *
+     * @param stored the storage version of each definition, served or not
+     */
+    public void setCustom(Collection<Resource> custom, Collection<Resource> stored) {
         // In order, so that all servers tell the same of the same definitions.
         var byPath = new LinkedHashMap<Path, Resource>();
         custom.forEach(resource -> byPath.put(path(resource.definition()), resource));
@@ -66,6 +71,12 @@ public final class ServedResources implements ResourceCatalog {
                 new Present(
                         Map.copyOf(byPath),
                         byStorage,
+                        stored.stream()
+                                .collect(
+                                        Collectors.toMap(
+                                                Resource::storage,
+                                                one -> one,
+                                                (first, _) -> first)),
                         Set.copyOf(versions),
                         List.copyOf(definitions));
     }
@@ -82,6 +93,11 @@ public final class ServedResources implements ResourceCatalog {
 
     public Optional<Resource> find(ResourceDefinition definition) {
         return Optional.ofNullable(present.byPath().get(path(definition)));
+    }
+
+    /** A custom resource in its storage version, which requests may not find. */
+    public Optional<Resource> findCustomStored(GroupResource name) {
+        return Optional.ofNullable(present.customStored().get(name));
     }
 
     /** The other resources that serve the same stored objects. */

@@ -92,8 +92,9 @@ public record ReplyForm(
                         case YAML -> watch;
                         // A Table's cells may hold anything: it has no protobuf form.
                         case PROTOBUF ->
-                                resource.message().isEmpty()
-                                        || shape.equals(Optional.of(Shape.TABLE));
+                                !shape.equals(Optional.of(Shape.METADATA))
+                                        && (resource.message().isEmpty()
+                                                || shape.equals(Optional.of(Shape.TABLE)));
                     };
             if (shape.isPresent() && !without) {
                 if (shape.get() == Shape.TABLE) {

@@ -1,4 +1,4 @@
-package io.trireme.api.schema;
+package io.trireme.api.custom;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -8,9 +8,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 class SchemaDefaultsTest {
-    private static final Schema SCHEMA =
-            DeclaredSchema.definition(
-                    "example.Foo",
+    private static final StructuralSchema SCHEMA =
+            StructuralSchema.ofObject(
                     JsonMapper.shared()
                             .readTree(
                                     """
@@ -24,10 +23,7 @@ class SchemaDefaultsTest {
                                       "map":{"type":"object","additionalProperties":{
                                         "type":"object","properties":{
                                           "n":{"type":"integer","default":1}}}}}}
-                                    """),
-                    name -> {
-                        throw new IllegalArgumentException(name);
-                    });
+                                    """));
 
     @Test
     void absentFieldsGetTheirDefaultsAtEveryDepth() {
@@ -59,5 +55,24 @@ class SchemaDefaultsTest {
         ObjectNode object = (ObjectNode) JsonMapper.shared().readTree(json);
         SchemaDefaults.apply(object, SCHEMA);
         return object.toString();
+    }
+
+    @Test
+    void metadataOfAnEmbeddedResourceGetsDefaultsThatItKnows() {
+        var schema =
+                StructuralSchema.ofObject(
+                        JsonMapper.shared()
+                                .readTree(
+                                        """
+                                        {"type":"object","properties":{"pod":{"type":"object","default":{},
+                                          "x-kubernetes-embedded-resource":true,"properties":{
+                                            "metadata":{"type":"object","default":{"unknown":1},"properties":{
+                                              "name":{"type":"string","default":"p"}}}}}}}
+                                        """));
+        ObjectNode object = JsonMapper.shared().createObjectNode();
+
+        SchemaDefaults.apply(object, schema);
+
+        assertEquals("{\"pod\":{\"metadata\":{\"name\":\"p\"}}}", object.toString());
     }
 }
