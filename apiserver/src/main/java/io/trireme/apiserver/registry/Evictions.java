@@ -24,6 +24,7 @@ import io.trireme.apiserver.registry.read.ReplyForm;
 import io.trireme.apiserver.registry.write.BodyDecoder;
 import io.trireme.apiserver.registry.write.DeleteOptions;
 import io.trireme.apiserver.registry.write.Deletion;
+import io.trireme.apiserver.registry.write.Preconditions;
 import io.trireme.apiserver.registry.write.Updating;
 import io.trireme.apiserver.registry.write.WriteContext;
 import io.trireme.apiserver.registry.write.WriteOptions;
@@ -89,6 +90,7 @@ final class Evictions {
                         KINDS,
                         options.fieldValidation(),
                         sent.warnings());
+        Preconditions.requireNamespace(sent, eviction);
         var admission = sent.admission(Operation.CREATE, KINDS.getFirst(), eviction);
         updating.admit(admission);
         if (!ObjectMeta.name(eviction).equals(info.name())) {

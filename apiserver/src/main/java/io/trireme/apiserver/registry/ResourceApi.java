@@ -346,6 +346,10 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
             var form = ReplyForm.of(request, pods, false);
             return subresourceVerbs.bind(pods, request, info, user, form);
         }
+        if (found.isEmpty() && !info.name().isEmpty()) {
+            // Bindings and reviews are never stored, so no path names one.
+            throw Failures.unknownResource();
+        }
         var resource = found.orElseThrow(() -> notFound(info.groupVersion(), info.resource()));
         if (isOutOfScope(resource.definition(), info)) {
             if (resource.definition().custom().isPresent()) {

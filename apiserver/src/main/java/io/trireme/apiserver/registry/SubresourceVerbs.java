@@ -281,6 +281,7 @@ final class SubresourceVerbs {
         var options = WriteOptions.of(request.query(), "CreateOptions");
         var sent = Verbs.context(pods, request, info, user, options);
         var binding = decode(request, sent, Subresources.BINDING);
+        Preconditions.requireNamespace(sent, binding);
         boolean legacy = info.name().isEmpty();
         var named = legacy ? sent.withName(ObjectMeta.name(binding)) : sent;
         var admission =

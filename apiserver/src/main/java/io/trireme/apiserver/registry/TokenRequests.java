@@ -24,6 +24,7 @@ import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.read.Replies;
 import io.trireme.apiserver.registry.read.ReplyForm;
 import io.trireme.apiserver.registry.write.BodyDecoder;
+import io.trireme.apiserver.registry.write.Preconditions;
 import io.trireme.apiserver.registry.write.Updating;
 import io.trireme.apiserver.registry.write.WriteContext;
 import io.trireme.apiserver.registry.write.WriteOptions;
@@ -107,10 +108,11 @@ final class TokenRequests {
                         KIND,
                         options.fieldValidation(),
                         context.warnings());
+        Preconditions.requireNamespace(context, sent);
         var owned = owned(context, sent);
         var admission = context.admission(Operation.CREATE, KIND, owned);
         updating.admit(admission);
-        requireSameIdentity(context, owned);
+        requireSameName(context, owned);
         var account = require(ACCOUNTS, context.namespace(), context.name());
         requireUid(owned, account, context.name());
         var spec = Fields.child(owned, "spec");
@@ -158,23 +160,18 @@ final class TokenRequests {
         return owned;
     }
 
-    private static void requireSameIdentity(WriteContext context, ObjectNode sent) {
-        requireSame(context, "name", ObjectMeta.name(sent), context.name());
-        requireSame(context, "namespace", ObjectMeta.namespace(sent), context.namespace());
-    }
-
-    private static void requireSame(
-            WriteContext context, String field, String sent, String wanted) {
-        if (!sent.isEmpty() && !sent.equals(wanted)) {
+    private static void requireSameName(WriteContext context, ObjectNode sent) {
+        String name = ObjectMeta.name(sent);
+        if (!name.isEmpty() && !name.equals(context.name())) {
             throw Failures.invalid(
                     KIND.group(),
                     KIND.kind(),
                     context.name(),
                     List.of(
                             FieldError.invalid(
-                                    "metadata." + field,
-                                    GoText.quoted(sent),
-                                    "must match the service account " + field + " if specified")));
+                                    "metadata.name",
+                                    GoText.quoted(name),
+                                    "must match the service account name if specified")));
         }
     }
 

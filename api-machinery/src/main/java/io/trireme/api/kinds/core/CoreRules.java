@@ -172,6 +172,7 @@ public final class CoreRules {
         return new KindRulesBuilder()
                 .onCreate(CoreRules::secretNames)
                 .onUpdate((object, _) -> secretNames(object))
+                .warnings(CoreWarnings::serviceAccount)
                 .build();
     }
 

@@ -13,7 +13,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/** Warnings for Nodes, Secrets and ResourceQuotas. */
+/** Warnings for Nodes, ServiceAccounts, Secrets and ResourceQuotas. */
 final class CoreWarnings {
     private CoreWarnings() {}
 
@@ -26,6 +26,17 @@ final class CoreWarnings {
                     "spec.externalID", "this field is deprecated, and is unused by Kubernetes");
         }
         Warnings.each(node, "", "spec.podCIDRs[]", warnings::range);
+    }
+
+    static void serviceAccount(ObjectNode account, Optional<ObjectNode> before, Warnings warnings) {
+        String key = "kubernetes.io/enforce-mountable-secrets";
+        if (Fields.has(account, "metadata", "annotations", key)
+                && before.filter(old -> Fields.has(old, "metadata", "annotations", key))
+                        .isEmpty()) {
+            warnings.add(
+                    "metadata.annotations[" + key + "]",
+                    "deprecated in v1.32+; prefer separate namespaces to isolate access to mounted secrets");
+        }
     }
 
     /** Checks that a TLS Secret holds PEM of the right types. The pair itself is not verified. */

@@ -160,10 +160,10 @@ public record ReplyForm(
 
     private static Optional<Shape> shape(MediaRange range) {
         String as = range.parameter("as");
-        if (as.isEmpty()) {
+        String version = range.parameter("v");
+        if (as.isEmpty() && version.isEmpty() && range.parameter("g").isEmpty()) {
             return Optional.of(Shape.OBJECT);
         }
-        String version = range.parameter("v");
         boolean meta =
                 range.parameter("g").equals("meta.k8s.io")
                         && (version.equals("v1") || version.equals("v1beta1"));

@@ -72,19 +72,19 @@ public final class Creation {
     public StoredObject admit(WriteContext context, ObjectNode object) throws InterruptedException {
         var resource = context.resource();
         requireCreatable(context, object);
-        requireNamespace(context, object);
+        Preconditions.requireNamespace(context, object);
 
         var asked = context.withName(ObjectMeta.name(object));
         if (admission.admit(
                 asked.admission(Operation.CREATE, Optional.of(object), Optional.empty()))) {
             OwnerReferences.dropRepeated(object, context.warnings());
-            requireNamespace(context, object);
+            Preconditions.requireNamespace(context, object);
         }
         String generateName = ObjectMeta.text(object, "generateName");
         boolean generated = ObjectMeta.name(object).isEmpty() && !generateName.isEmpty();
         guard.check(context, object, Optional.empty());
         boolean versioned = namesVersion(object);
-        fillSystemFields(context, object);
+        fillSystemFields(object);
         for (int names = 1; ; names++) {
             // Each name on a copy: what a kind sets of its own may hold the name (a Job's labels).
             var attempt = generated ? object.deepCopy() : object;
@@ -152,24 +152,8 @@ public final class Creation {
         }
     }
 
-    private static void requireNamespace(WriteContext context, ObjectNode object) {
-        String namespace = ObjectMeta.namespace(object);
-        if (!context.resource().definition().namespaced()) {
-            return;
-        }
-        if (!namespace.isEmpty() && !namespace.equals(context.namespace())) {
-            throw Failures.badRequest(
-                    "the namespace of the provided object does not match the namespace sent on"
-                            + " the request");
-        }
-        ObjectMeta.of(object).put("namespace", context.namespace());
-    }
-
-    private void fillSystemFields(WriteContext context, ObjectNode object) {
+    private void fillSystemFields(ObjectNode object) {
         var meta = ObjectMeta.of(object);
-        if (!context.resource().definition().namespaced()) {
-            meta.remove("namespace");
-        }
         meta.put("uid", clock.uid());
         meta.put("creationTimestamp", clock.seconds());
         meta.remove("resourceVersion");

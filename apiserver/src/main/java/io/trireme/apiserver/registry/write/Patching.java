@@ -96,18 +96,11 @@ public final class Patching {
         } catch (ApiStatusException e) {
             throw patchError(shown(type, tree, result, custom), e.status().message());
         }
-        var validation = context.options().fieldValidation();
-        var oddities = oddities(type, patch);
-        if (validation == WriteOptions.FieldValidation.WARN) {
-            oddities.forEach(context.warnings()::add);
-        } else if (validation == WriteOptions.FieldValidation.STRICT && !oddities.isEmpty()) {
-            throw patchError(
-                    shown(type, tree, result, custom),
-                    "strict decoding error: " + String.join(", ", oddities));
-        }
+        var errors = new ArrayList<>(oddities(type, patch));
+        errors.addAll(decoded.fieldErrors());
         BodyDecoder.report(
-                decoded,
-                validation,
+                new Decoded(decoded.object(), List.of(), errors),
+                context.options().fieldValidation(),
                 context.warnings(),
                 error -> patchError(shown(type, tree, result, custom), error));
         return decoded.object();

@@ -32,6 +32,11 @@ public final class Preconditions {
                             + context.name()
                             + ")");
         }
+        requireNamespace(context, object);
+    }
+
+    /** Rejects an object of another namespace than the path's, and adds the latter. */
+    public static void requireNamespace(WriteContext context, ObjectNode object) {
         String namespace = ObjectMeta.namespace(object);
         if (!context.resource().definition().namespaced()) {
             ObjectMeta.of(object).remove("namespace");
