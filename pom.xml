@@ -103,7 +103,8 @@
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-thirdparty-misc</artifactId><version>1.1.2</version></dependency>
       <!-- RocksDB: the store's state on disk; its checkpoints are the store's snapshots. -->
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>11.14.0</version></dependency>
-      <!-- gRPC and protobuf: etcd's API and the container runtime's (CRI), over the same Netty. -->
+      <!-- gRPC and protobuf: etcd's API and the container runtime's (CRI), over the same Netty.
+           protobuf-java-util has the JSON printer and parser of etcd's gateway. -->
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-bom</artifactId><version>${protobuf.version}</version><type>pom</type><scope>import</scope></dependency>
       <!-- Netty: HTTP for the API server and the kubelet, and the codec of the cluster DNS. -->

@@ -27,9 +27,10 @@ public final class CallMetrics {
     private final SortedMap<String, Counts> methods = new TreeMap<>();
     private final LongAdder receivedBytes = new LongAdder();
     private final LongAdder sentBytes = new LongAdder();
-    private final LongAdder shed = new LongAdder();
+    private final LongAdder shed;
 
-    CallMetrics(Collection<ServerServiceDefinition> services) {
+    CallMetrics(Collection<ServerServiceDefinition> services, LongAdder shed) {
+        this.shed = shed;
         for (ServerServiceDefinition service : services) {
             for (var method : service.getMethods()) {
                 MethodDescriptor<?, ?> descriptor = method.getMethodDescriptor();
@@ -79,10 +80,6 @@ public final class CallMetrics {
     /** The KV calls that were dropped before they had any effect. */
     public long shedCalls() {
         return shed.sum();
-    }
-
-    void callShed() {
-        shed.increment();
     }
 
     ServerStreamTracer.Factory tracers() {

@@ -41,6 +41,11 @@ final class ClientCertificates extends ServerTransportFilter {
                 .build();
     }
 
+    /** The attributes of a connection that gRPC does not serve. */
+    static Attributes of(SSLSession session) {
+        return Attributes.newBuilder().set(CALLER, caller(session)).build();
+    }
+
     private static Caller caller(SSLSession session) {
         try {
             return session.getPeerCertificates()[0] instanceof X509Certificate certificate

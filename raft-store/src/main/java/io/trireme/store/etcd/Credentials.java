@@ -30,6 +30,8 @@ record Credentials(Optional<String> token, Caller byCertificate) {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final String BEARER = "Bearer ";
+
     private static final Context.Key<Credentials> OF_CALL =
             Context.keyWithDefault("trireme-credentials", NONE);
 
@@ -47,7 +49,8 @@ record Credentials(Optional<String> token, Caller byCertificate) {
         Caller caller = connection.get(ClientCertificates.CALLER);
         return new Credentials(
                 Optional.ofNullable(headers.get(TOKEN))
-                        .or(() -> Optional.ofNullable(headers.get(AUTHORIZATION))),
+                        .or(() -> Optional.ofNullable(headers.get(AUTHORIZATION)))
+.map(token -> token.startsWith(BEARER) ? token.substring(BEARER.length()) : token),
                 caller == null ? NONE.byCertificate() : caller);
     }
 

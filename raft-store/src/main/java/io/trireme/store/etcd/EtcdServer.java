@@ -1,6 +1,5 @@
 package io.trireme.store.etcd;
 
-import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.GrpcSslContexts;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 
 import javax.net.ssl.SSLException;
 
@@ -65,18 +65,24 @@ public final class EtcdServer implements AutoCloseable {
      */
     public static EtcdServer open(EtcdConfig config, Store store) {
         var etcd = new EtcdServices(config, store, InstantSource.system(), System::nanoTime);
-        List<ServerServiceDefinition> services =
-                etcd.services().stream().map(BindableService::bindService).toList();
-        var metrics = new CallMetrics(services);
         ExecutorService calls =
                 Executors.newThreadPerTaskExecutor(
                         Thread.ofVirtual().name("etcd-call-", 0).factory());
+        var shed = new LongAdder();
+        var dispatch = new KvCallDispatch(calls, new LoadShedder(System::nanoTime, shed::increment));
+        var leaderMonitor = new RequireLeaderMonitor(store, etcd.lastingCalls()::leaderLost);
+        List<ServerServiceDefinition> services = etcd.definitions(leaderMonitor::ensureStarted, dispatch);
+        var metrics = new CallMetrics(services, shed);
+        var endpoints = new HttpEndpoints(store, new JsonGateway(services, metrics.tracers(), config.limits()), calls);
         try {
             var tls = new ReplaceableSslContext(sslContext(config.tls()));
             NettyServerBuilder builder =
                     NettyServerBuilder.forAddress(
                                     config.bind(),
-                                    SharedPort.credentials(tls, new HttpEndpoints(store, calls)))
+                                    SharedPort.credentials(tls, endpoints))
+// gRPC would close every HTTP/1.1 connection after this time, because it
+// never sees its own handshake. The TLS handler has a timeout of its own.
+.handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
                             // A window that adapts itself is measured by a ping for nearly each
                             // call.
                             .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
@@ -88,10 +94,7 @@ public final class EtcdServer implements AutoCloseable {
                             .addTransportFilter(new ClientCertificates())
                             .addStreamTracerFactory(metrics.tracers());
             services.forEach(builder::addService);
-            var leaderMonitor = new RequireLeaderMonitor(store, etcd.lastingCalls()::leaderLost);
-            etcd.interceptors(leaderMonitor::ensureStarted).forEach(builder::intercept);
-            KvCallDispatch.install(
-                    builder, calls, new LoadShedder(System::nanoTime, metrics::callShed));
+            dispatch.install(builder);
             Server server = builder.build().start();
             LOG.atInfo()
                     .addKeyValue("address", server.getListenSockets())

@@ -2,6 +2,8 @@ package io.trireme.store.etcd;
 
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.trireme.store.Store;
 
 import java.time.InstantSource;
@@ -27,7 +29,27 @@ final class EtcdServices {
         this.access = new Access(store, tokens);
     }
 
-    List<BindableService> services() {
+    /**
+     * The services behind all their checks, for every transport.
+     *
+     * @param onLeaderRequired runs for each accepted call that wants a leader
+     */
+    List<ServerServiceDefinition> definitions(Runnable onLeaderRequired, KvCallDispatch dispatch) {
+        // The last one meets a call first.
+        List<ServerInterceptor> interceptors =
+                List.of(
+                        new ResponseBudget(config.limits().answerBytesMax()),
+                        new RootRequirement(access),
+                        new LeaderRequirement(store, onLeaderRequired),
+                        new LearnerFilter(recent),
+                        new Credentials.Reader(),
+                        dispatch);
+        return services().stream()
+                .map(service -> ServerInterceptors.intercept(service, interceptors))
+                .toList();
+    }
+
+    private List<BindableService> services() {
         var checks = new RequestChecks(config.limits());
         var contests = new EtcdMutexes(store, access, calls);
         return List.of(
@@ -40,16 +62,6 @@ final class EtcdServices {
                 new MaintenanceService(store, access, headers),
                 new AuthService(store, headers, access, tokens),
                 new HealthService());
-    }
-
-    /** As gRPC wants them: the last one meets a call first. */
-    List<ServerInterceptor> interceptors(Runnable onLeaderRequired) {
-        return List.of(
-                new ResponseBudget(config.limits().answerBytesMax()),
-                new RootRequirement(access),
-                new LeaderRequirement(store, onLeaderRequired),
-                new LearnerFilter(recent),
-                new Credentials.Reader());
     }
 
     LongRunningCalls lastingCalls() {

@@ -1,5 +1,6 @@
 package io.trireme.store.etcd;
 
+import io.grpc.MethodDescriptor;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.trireme.store.Store;
@@ -11,12 +12,15 @@ import org.slf4j.LoggerFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.function.Consumer;
 
-/** The plain HTTP endpoints of etcd's client port: {@code /version} and {@code /health}. */
+/**
+ * The plain HTTP endpoints of etcd's client port: {@code /version}, {@code /health} and the {@link JsonGateway}.
+ */
 final class HttpEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger(HttpEndpoints.class);
 
@@ -24,22 +28,31 @@ final class HttpEndpoints {
     private static final int REQUESTS_MAX = 256;
 
     private final Store store;
+    private final JsonGateway gateway;
     private final Executor threads;
     private final Semaphore slots = new Semaphore(REQUESTS_MAX);
 
-    HttpEndpoints(Store store, Executor threads) {
+    HttpEndpoints(Store store, JsonGateway gateway, Executor threads) {
+        this.gateway = gateway;
         this.store = store;
         this.threads = threads;
     }
 
     /** A complete response. */
-    record Response(HttpResponseStatus status, String contentType, String text) {
+    record Response(HttpResponseStatus status, Map<String, String> fields, String text) {
         static Response json(HttpResponseStatus status, String text) {
-            return new Response(status, "application/json", text);
+            return new Response(status, Map.of("content-type", "application/json"), text);
         }
 
         static Response error(HttpResponseStatus status) {
-            return new Response(status, "text/plain; charset=utf-8", status.reasonPhrase() + "\n");
+            return new Response(status, Map.of("content-type", "text/plain; charset=utf-8"), status.reasonPhrase() + "\n");
+        }
+
+        static Response allowOnly(String method) {
+            Response error = error(HttpResponseStatus.METHOD_NOT_ALLOWED);
+            var fields = new TreeMap<>(error.fields());
+            fields.put("allow", method);
+            return new Response(error.status(), fields, error.text());
         }
 
         byte[] body() {
@@ -47,37 +60,50 @@ final class HttpEndpoints {
         }
 
         Map<String, String> headers() {
-            var headers = new TreeMap<String, String>();
-            headers.put("content-type", contentType);
+            var headers = new TreeMap<>(fields);
             headers.put("content-length", Integer.toString(body().length));
-            if (status.equals(HttpResponseStatus.METHOD_NOT_ALLOWED)) {
-                headers.put("allow", "GET");
-            }
             return headers;
         }
     }
 
-    /** Returns at once; the response is passed on from any thread. */
-    void serve(String method, String uri, Consumer<Response> caller) {
+    /** Returns at once, and responds from another thread. */
+    void serve(HttpExchange exchange) {
+        String method = exchange.request().method();
+        var uri = new QueryStringDecoder(exchange.request().uri());
+        Optional<MethodDescriptor<?, ?>> route = GatewayRoutes.find(uri.rawPath());
+        try {
+            if (route.isEmpty()) {
+                serveStatus(exchange, uri);
+            } else if (method.equals("POST")) {
+                threads.execute(() -> gateway.call(route.get(), exchange));
+            } else {
+                exchange.respond(Response.allowOnly("POST"));
+            }
+        } catch (RejectedExecutionException _) {
+            exchange.respond(Response.error(HttpResponseStatus.SERVICE_UNAVAILABLE));
+        }
+    }
+
+    private void serveStatus(HttpExchange exchange, QueryStringDecoder uri) {
         if (!slots.tryAcquire()) {
-            caller.accept(Response.error(HttpResponseStatus.TOO_MANY_REQUESTS));
+            exchange.respond(Response.error(HttpResponseStatus.TOO_MANY_REQUESTS));
             return;
         }
         threads.execute(() -> {
             try {
-                caller.accept(respond(method, new QueryStringDecoder(uri)));
+                exchange.respond(status(exchange.request().method(), uri));
             } finally {
                 slots.release();
             }
         });
     }
 
-    private Response respond(String method, QueryStringDecoder uri) {
+    private Response status(String method, QueryStringDecoder uri) {
         if (!List.of("/version", "/health").contains(uri.rawPath())) {
             return Response.error(HttpResponseStatus.NOT_FOUND);
         }
         if (!method.equals("GET")) {
-            return Response.error(HttpResponseStatus.METHOD_NOT_ALLOWED);
+            return Response.allowOnly("GET");
         }
         if (uri.rawPath().equals("/version")) {
             return Response.json(

@@ -54,15 +54,14 @@ final class KvCallDispatch implements ServerInterceptor, ServerCallExecutorSuppl
         }
     }
 
-    private KvCallDispatch(Executor threads, LoadShedder shedder) {
+    KvCallDispatch(Executor threads, LoadShedder shedder) {
         this.shedder = shedder;
         this.threads = threads;
     }
 
-    /** Sets the server's executors. Call it after all other interceptors have been added. */
-    static void install(ServerBuilder<?> server, Executor threads, LoadShedder shedder) {
-        var dispatch = new KvCallDispatch(threads, shedder);
-        server.directExecutor().callExecutor(dispatch).intercept(dispatch);
+    /** Sets the server's executors. This must also be the first interceptor that a call meets. */
+    void install(ServerBuilder<?> server) {
+        server.directExecutor().callExecutor(this);
     }
 
     private static boolean isKv(ServerCall<?, ?> call) {

@@ -13,6 +13,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpServerExpectContinueHandler;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
@@ -77,16 +78,21 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
                 case SslHandshakeCompletionEvent _
                         when ApplicationProtocolNames.HTTP_2.equals(ssl.applicationProtocol()) ->
                         serveHttp2(context);
-                case SslHandshakeCompletionEvent _ ->
-                        context.pipeline()
-                                .addAfter(context.name(), null, new Http1Requests(endpoints))
-                                .replace(context.name(), null, new HttpServerCodec());
+                case SslHandshakeCompletionEvent _ -> serveHttp1(context);
                 default -> context.fireUserEventTriggered(event);
             }
         }
 
+        private void serveHttp1(ChannelHandlerContext context) {
+            var requests = new Http1Requests(endpoints, ClientCertificates.of(ssl.engine().getSession()));
+            context.pipeline()
+                    .addAfter(context.name(), null, requests)
+                    .addAfter(context.name(), null, new HttpServerExpectContinueHandler())
+                    .replace(context.name(), null, new HttpServerCodec());
+        }
+
         private void serveHttp2(ChannelHandlerContext context) {
-            grpc.decoder().frameListener(new Http2Requests(grpc, endpoints));
+            grpc.decoder().frameListener(new Http2Requests(grpc, endpoints, ClientCertificates.of(ssl.engine().getSession())));
             Attributes attributes =
                     InternalProtocolNegotiationEvent.getAttributes(negotiation).toBuilder()
                             .set(Grpc.TRANSPORT_ATTR_SSL_SESSION, ssl.engine().getSession())

@@ -14,6 +14,9 @@
  * what runs on the event loop. Each watch has a virtual thread that exits with its stream. Nothing
  * is sent to a client that is not reading.
  *
+ * <p>{@link io.trireme.store.etcd.JsonGateway} is a second transport for the same services and
+ * interceptors. It has no rights and no checks of its own.
+ *
  * <p>Visible differences from etcd: renewing a lease needs a quorum; a large batch of changes
  * arrives as several responses, each with whole revisions; a snapshot is a backup in Trireme's
  * format, not an etcd database.

@@ -51,9 +51,9 @@ final class InMemoryDoor implements AutoCloseable {
         lasting = door.lastingCalls();
         String name = InProcessServerBuilder.generateName();
         var builder = InProcessServerBuilder.forName(name);
-        door.services().forEach(builder::addService);
-        door.interceptors(() -> {}).forEach(builder::intercept);
-        KvCallDispatch.install(builder, calls, new LoadShedder(System::nanoTime, () -> {}));
+        var dispatch = new KvCallDispatch(calls, new LoadShedder(System::nanoTime, () -> {}));
+        door.definitions(() -> {}, dispatch).forEach(builder::addService);
+        dispatch.install(builder);
         try {
             server = builder.build().start();
         } catch (IOException e) {
