@@ -73,6 +73,8 @@ need_add_on_programs() {
   need_without_service docker-registry "tests pull images from it" docker-registry
   compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || need_stopped postgresql "tests fail a database over" pg_ctlcluster
   need_stopped patroni "tests let it elect a primary"
+  # Patroni's etcd client needs this for TLS, but its package does not depend on it.
+  /usr/bin/python3 -c 'import idna' 2>/dev/null || install_package python3-idna || fail "python3-idna could not be installed"
   need_from_conda_forge kube-apiserver "kubernetes-server=$kubernetes_version"
   need_from_conda_forge kube-controller-manager "kubernetes-server=$kubernetes_version"
   need_from_conda_forge traefik traefik

@@ -15,17 +15,19 @@ final class Namespaces implements AutoCloseable {
 
     private final String prefix =
             "trm" + Long.toHexString(ThreadLocalRandom.current().nextLong() >>> 36);
-    private final int count;
+    private final String bridge = prefix + "-bridge";
     private final List<String> made = new ArrayList<>();
+    private int count;
 
-    private Namespaces(int count) {
-        this.count = count;
-    }
+    private Namespaces() {}
 
     static Namespaces make(int count) throws InterruptedException {
-        var namespaces = new Namespaces(count);
+        var namespaces = new Namespaces();
         try {
-            namespaces.connect();
+            namespaces.addBridge();
+            for (int i = 0; i < count; i++) {
+                namespaces.attach();
+            }
             return namespaces;
         } catch (AssertionError | InterruptedException e) {
             namespaces.close();
@@ -33,28 +35,28 @@ final class Namespaces implements AutoCloseable {
         }
     }
 
-    private void connect() throws InterruptedException {
-        String bridge = prefix + "-bridge";
+    private void addBridge() throws InterruptedException {
         add(bridge);
         Shell.require(WHAT, "ip -n " + bridge + " link add bridge type bridge");
         Shell.require(WHAT, "ip -n " + bridge + " link set bridge up");
-        for (int i = 0; i < count; i++) {
-            add(name(i));
-            Shell.require(
-                    WHAT,
-                    "ip -n %s link add eth0 address %s type veth peer name port%d netns %s"
-                            .formatted(name(i), hardware(i), i, bridge));
-            Shell.require(WHAT, "ip -n %s link set port%d master bridge up".formatted(bridge, i));
-            Shell.require(WHAT, "ip -n %s addr add %s/24 dev eth0".formatted(name(i), address(i)));
-            Shell.require(WHAT, "ip -n " + name(i) + " link set eth0 up");
+    }
+
+    /** Adds a namespace to the bridge, and returns its index. */
+    int attach() throws InterruptedException {
+        int i = count++;
+        add(name(i));
+        Shell.require(
+                WHAT,
+                "ip -n %s link add eth0 address %s type veth peer name port%d netns %s"
+                        .formatted(name(i), hardware(i), i, bridge));
+        Shell.require(WHAT, "ip -n %s link set port%d master bridge up".formatted(bridge, i));
+        Shell.require(WHAT, "ip -n %s addr add %s/24 dev eth0".formatted(name(i), address(i)));
+        Shell.require(WHAT, "ip -n " + name(i) + " link set eth0 up");
+        for (int other = 0; other < i; other++) {
+            heal(i, other);
+            heal(other, i);
         }
-        for (int from = 0; from < count; from++) {
-            for (int to = 0; to < count; to++) {
-                if (from != to) {
-                    heal(from, to);
-                }
-            }
-        }
+        return i;
     }
 
     private void add(String name) throws InterruptedException {

@@ -365,6 +365,17 @@ public final class StoreCluster implements AutoCloseable {
         return machines.get(index(server));
     }
 
+    /** Adds a namespace for clients, and returns the words that run a command in it. */
+    public List<String> addClientMachine() throws InterruptedException {
+        Namespaces all = namespaces.orElseThrow();
+        return List.of("ip", "netns", "exec", all.name(all.attach()));
+    }
+
+    /** The address at which other machines reach a server. */
+    public String host(String server) {
+        return machine(server).host();
+    }
+
     /** Where the other members reach a server's. */
     String peerUrl(String server) {
         return "https://" + machine(server).host() + ":" + machine(server).raftPort();

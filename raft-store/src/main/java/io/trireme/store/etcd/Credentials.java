@@ -50,7 +50,10 @@ record Credentials(Optional<String> token, Caller byCertificate) {
         return new Credentials(
                 Optional.ofNullable(headers.get(TOKEN))
                         .or(() -> Optional.ofNullable(headers.get(AUTHORIZATION)))
-.map(token -> token.startsWith(BEARER) ? token.substring(BEARER.length()) : token),
+                        .map(token ->
+                                token.startsWith(BEARER)
+                                        ? token.substring(BEARER.length())
+                                        : token),
                 caller == null ? NONE.byCertificate() : caller);
     }
 

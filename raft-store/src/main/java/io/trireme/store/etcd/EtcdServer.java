@@ -69,20 +69,27 @@ public final class EtcdServer implements AutoCloseable {
                 Executors.newThreadPerTaskExecutor(
                         Thread.ofVirtual().name("etcd-call-", 0).factory());
         var shed = new LongAdder();
-        var dispatch = new KvCallDispatch(calls, new LoadShedder(System::nanoTime, shed::increment));
+        var dispatch =
+                new KvCallDispatch(calls, new LoadShedder(System::nanoTime, shed::increment));
         var leaderMonitor = new RequireLeaderMonitor(store, etcd.lastingCalls()::leaderLost);
-        List<ServerServiceDefinition> services = etcd.definitions(leaderMonitor::ensureStarted, dispatch);
+        List<ServerServiceDefinition> services =
+                etcd.definitions(leaderMonitor::ensureStarted, dispatch);
         var metrics = new CallMetrics(services, shed);
-        var endpoints = new HttpEndpoints(store, new JsonGateway(services, metrics.tracers(), config.limits()), calls);
+        var endpoints =
+                new HttpEndpoints(
+                        store,
+                        new JsonGateway(services, metrics.tracers(), config.limits()),
+                        calls);
         try {
             var tls = new ReplaceableSslContext(sslContext(config.tls()));
             NettyServerBuilder builder =
                     NettyServerBuilder.forAddress(
-                                    config.bind(),
-                                    SharedPort.credentials(tls, endpoints))
-// gRPC would close every HTTP/1.1 connection after this time, because it
-// never sees its own handshake. The TLS handler has a timeout of its own.
-.handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
+                                    config.bind(), SharedPort.credentials(tls, endpoints))
+                            // gRPC would close every HTTP/1.1 connection after this time, because
+                            // it
+                            // never sees its own handshake. The TLS handler has a timeout of its
+                            // own.
+                            .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
                             // A window that adapts itself is measured by a ping for nearly each
                             // call.
                             .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)

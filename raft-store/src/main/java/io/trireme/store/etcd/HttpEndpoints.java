@@ -19,7 +19,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 
 /**
- * The plain HTTP endpoints of etcd's client port: {@code /version}, {@code /health} and the {@link JsonGateway}.
+ * The plain HTTP endpoints of etcd's client port: {@code /version}, {@code /health} and the {@link
+ * JsonGateway}.
  */
 final class HttpEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger(HttpEndpoints.class);
@@ -45,7 +46,10 @@ final class HttpEndpoints {
         }
 
         static Response error(HttpResponseStatus status) {
-            return new Response(status, Map.of("content-type", "text/plain; charset=utf-8"), status.reasonPhrase() + "\n");
+            return new Response(
+                    status,
+                    Map.of("content-type", "text/plain; charset=utf-8"),
+                    status.reasonPhrase() + "\n");
         }
 
         static Response allowOnly(String method) {

@@ -84,7 +84,8 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         }
 
         private void serveHttp1(ChannelHandlerContext context) {
-            var requests = new Http1Requests(endpoints, ClientCertificates.of(ssl.engine().getSession()));
+            var requests =
+                    new Http1Requests(endpoints, ClientCertificates.of(ssl.engine().getSession()));
             context.pipeline()
                     .addAfter(context.name(), null, requests)
                     .addAfter(context.name(), null, new HttpServerExpectContinueHandler())
@@ -92,7 +93,12 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         }
 
         private void serveHttp2(ChannelHandlerContext context) {
-            grpc.decoder().frameListener(new Http2Requests(grpc, endpoints, ClientCertificates.of(ssl.engine().getSession())));
+            grpc.decoder()
+                    .frameListener(
+                            new Http2Requests(
+                                    grpc,
+                                    endpoints,
+                                    ClientCertificates.of(ssl.engine().getSession())));
             Attributes attributes =
                     InternalProtocolNegotiationEvent.getAttributes(negotiation).toBuilder()
                             .set(Grpc.TRANSPORT_ATTR_SSL_SESSION, ssl.engine().getSession())

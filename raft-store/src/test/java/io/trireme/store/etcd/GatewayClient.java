@@ -41,7 +41,8 @@ final class GatewayClient implements AutoCloseable {
     /** The HTTP code and the body, without the headers of etcd's messages. */
     String post(String path, String json, String... headers)
             throws IOException, InterruptedException {
-        var response = http.send(request(path, json, headers), HttpResponse.BodyHandlers.ofString());
+        var response =
+                http.send(request(path, json, headers), HttpResponse.BodyHandlers.ofString());
         return response.statusCode() + " " + plain(response.body());
     }
 

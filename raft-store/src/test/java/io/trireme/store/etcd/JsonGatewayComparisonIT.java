@@ -139,10 +139,12 @@ class JsonGatewayComparisonIT {
         parts.add(response.statusCode() == 412 ? 400 : response.statusCode());
         parts.add(response.headers().firstValue("content-type"));
         try (var body =
-                new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
+                new BufferedReader(
+                        new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
             for (int i = 0; i < Integer.parseInt(words[0]); i++) {
                 var json = Struct.newBuilder();
-                JsonFormat.parser().merge(GatewayClient.plain(body.readLine()).replace('\'', '"'), json);
+                JsonFormat.parser()
+                        .merge(GatewayClient.plain(body.readLine()).replace('\'', '"'), json);
                 parts.add(json.build());
             }
         }

@@ -90,7 +90,8 @@ class JsonGatewayIT {
                 "404 " + error(5, "etcdserver: requested lease not found"),
                 client.post("/v3/lease/revoke", "{'ID':7}"));
         assertEquals(
-                "400 " + error(3, "etcdserver: key is not provided"), client.post("/v3/kv/put", ""));
+                "400 " + error(3, "etcdserver: key is not provided"),
+                client.post("/v3/kv/put", ""));
         assertEquals("404 Not Found\n", client.post("/v3/kv/other", "{}"));
         assertEquals(
                 "200 {'result':{'ID':'1'}}\n{'result':{'ID':'2'}}\n",
@@ -165,7 +166,8 @@ class JsonGatewayIT {
         assertEquals("200 {}", nameless.post("/v3/kv/put", a, "Authorization", token));
         assertEquals("200 {}", nameless.post("/v3/kv/put", a, "Authorization", "Bearer " + token));
         assertEquals(
-                "400 " + error(3, "etcdserver: user name is empty"), nameless.post("/v3/kv/put", a));
+                "400 " + error(3, "etcdserver: user name is empty"),
+                nameless.post("/v3/kv/put", a));
         assertEquals(denied, operator.post("/v3/kv/put", b, "Grpc-Metadata-Token", token));
         assertEquals(
                 "401 " + error(16, "etcdserver: invalid auth token"),
@@ -229,15 +231,15 @@ class JsonGatewayIT {
         String all = "{'key':'YQ==','range_end':'Yg=='}";
 
         try (var watch =
-                client("CN=slow", protocol)
-                        .stream(
-                                "/v3/watch",
-                                "{'create_request':{'key':'YQ==','range_end':'Yg==','start_revision':1,'fragment':true}}")) {
+                client("CN=slow", protocol).stream(
+                        "/v3/watch",
+                        "{'create_request':{'key':'YQ==','range_end':'Yg==','start_revision':1,'fragment':true}}")) {
             try (var _ = client("CN=slow", protocol).open("/v3/kv/range", all).body()) {
                 assertEquals("429", client.post("/v3/kv/range", all).substring(0, 3));
             }
             await().atMost(LIMIT)
-                    .until(() -> client.post("/v3/kv/range", all).endsWith("'count':'" + keys + "'}"));
+                    .until(() ->
+                            client.post("/v3/kv/range", all).endsWith("'count':'" + keys + "'}"));
 
             assertTrue(calls("Watch").sent() < keys, "the watch did not wait for its client");
             assertEquals(
@@ -260,7 +262,9 @@ class JsonGatewayIT {
             response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
 
-        assertTrue(response.startsWith("HTTP/1.1 200") && response.contains("connection: close"), response);
+        assertTrue(
+                response.startsWith("HTTP/1.1 200") && response.contains("connection: close"),
+                response);
         assertEquals(1, calls("Put").started());
     }
 

@@ -77,7 +77,8 @@ final class KvCallDispatchTest {
         String name = InProcessServerBuilder.generateName();
         var service = new Service();
         var builder = InProcessServerBuilder.forName(name).addService(service).intercept(service);
-        var dispatch = new KvCallDispatch(tasks::add, new LoadShedder(() -> 0, () -> steps.add("shed")));
+        var dispatch =
+                new KvCallDispatch(tasks::add, new LoadShedder(() -> 0, () -> steps.add("shed")));
         dispatch.install(builder.intercept(dispatch));
         server = builder.build().start();
         channel = InProcessChannelBuilder.forName(name).directExecutor().build();
