@@ -56,7 +56,9 @@ final class CountedTransport implements ApiTransport {
                                 "method",
                                 call.method(),
                                 "code",
-                                code))
+                                code,
+                                "host",
+                                "local"))
                 .inc();
     }
 

@@ -45,7 +45,7 @@ final class CountedTransportTest {
         getsByCode.forEach((code, count) -> {
             Counter counter =
                     metrics.counter(
-                            "rest_client_requests_total{name=\"a-controller\",method=\"GET\",code=\"%s\"}"
+                            "rest_client_requests_total{name=\"a-controller\",method=\"GET\",code=\"%s\",host=\"local\"}"
                                     .formatted(code));
             assertEquals(count, counter.getCount());
         });

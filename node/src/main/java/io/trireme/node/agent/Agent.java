@@ -1,13 +1,12 @@
 package io.trireme.node.agent;
 
-import com.codahale.metrics.MetricRegistry;
-
 import io.fabric8.kubernetes.api.model.Pod;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.trireme.api.names.NodeLabels;
 import io.trireme.apiserver.http.ServerStartException;
+import io.trireme.apiserver.metrics.SummingRegistry;
 import io.trireme.client.ApiClient;
 import io.trireme.client.events.ApiEventRecorder;
 import io.trireme.client.informer.SharedInformers;
@@ -15,6 +14,7 @@ import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.GrpcContainerRuntime;
+import io.trireme.node.cri.RuntimeMetrics;
 import io.trireme.node.dns.ClusterDns;
 import io.trireme.node.dns.ClusterDnsConfig;
 import io.trireme.node.kubelet.KubeletConfig;
@@ -149,7 +149,8 @@ public final class Agent implements AutoCloseable {
                                 clock,
                                 guardedClient()));
         ApiClient client = offline.client();
-        var metrics = new MetricRegistry();
+        var metrics = new SummingRegistry();
+        cluster.rotation().register(metrics);
         var eventLoops =
                 new MultiThreadIoEventLoopGroup(
                         EVENT_LOOPS,
@@ -302,7 +303,12 @@ public final class Agent implements AutoCloseable {
     private void startKubelet(InetAddress clusterDns, NetworkGate gate)
             throws IOException, InterruptedException {
         AgentConfig.KubeletSettings settings = config.kubelet();
-        var runtime = add(GrpcContainerRuntime.open(settings.runtimeSocket(), node.eventLoops()));
+        var runtime =
+                add(
+                        GrpcContainerRuntime.open(
+                                settings.runtimeSocket(),
+                                node.eventLoops(),
+                                new RuntimeMetrics(node.metrics())));
         var kubeletConfig =
                 new KubeletConfig(
                         Files.createDirectories(config.dataDirectory().resolve("kubelet")),

@@ -1,5 +1,8 @@
 package io.trireme.node.agent;
 
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.MetricRegistry;
+
 import io.trireme.client.ApiClientException;
 import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.common.loop.Backoff;
@@ -39,6 +42,7 @@ final class CertificateRotation implements AutoCloseable {
     private final TrustStore trust;
     private final InstantSource clock;
     private final RandomGenerator random;
+    private final Counter failures = new Counter();
     private final Wakeup wakeup = new Wakeup();
     private final Semaphore trustChanges = new Semaphore(0);
     private volatile Optional<Credential> inUse = Optional.empty();
@@ -70,6 +74,23 @@ final class CertificateRotation implements AutoCloseable {
                                         certificate.purpose() + "-certificate",
                                         () -> run(initial, issuer, user))
                                 .start());
+    }
+
+    /** Registers the kubelet's metrics for this certificate. Without one, it never expires. */
+    void register(MetricRegistry metrics) {
+        String side = certificate.isServing() ? "server" : "client";
+        metrics.registerGauge(
+                "kubelet_certificate_manager_" + side + "_ttl_seconds",
+                () -> inUse.map(this::secondsLeft).orElse(Double.POSITIVE_INFINITY));
+        metrics.register(
+                certificate.isServing()
+                        ? "kubelet_server_expiration_renew_errors"
+                        : "kubelet_certificate_manager_client_expiration_renew_errors",
+                failures);
+    }
+
+    private double secondsLeft(Credential credential) {
+        return (double) Duration.between(clock.instant(), credential.notAfter()).toSeconds();
     }
 
     /** Records the servers' last response to a certificate. A revoked one is replaced at once. */
@@ -142,6 +163,7 @@ final class CertificateRotation implements AutoCloseable {
                 directory.write(certificate.fileName(), next.pem());
                 return next;
             } catch (IOException | ApiClientException | AgentConfigException e) {
+                failures.inc();
                 log.atWarn()
                         .addKeyValue("certificate", certificate.purpose())
                         .addKeyValue("reason", e.getMessage())

@@ -63,7 +63,7 @@ record NodeCertificate(String nodeName, Optional<String> dnsName, Optional<InetA
                 : new NodeCertificate(nodeName, dnsName.filter(nodeAddresses::contains), address);
     }
 
-    private boolean isServing() {
+    boolean isServing() {
         return dnsName.isPresent() || address.isPresent();
     }
 

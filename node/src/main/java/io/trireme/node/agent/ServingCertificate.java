@@ -41,6 +41,7 @@ final class ServingCertificate implements AutoCloseable {
                                         || onServer.matches(credential.certificate()));
         var rotation =
                 new CertificateRotation(wanted, directory, trust, node.clock(), node.random());
+        rotation.register(node.metrics());
         var certificate = new ServingCertificate(rotation);
         stored.ifPresent(certificate::use);
         rotation.start(

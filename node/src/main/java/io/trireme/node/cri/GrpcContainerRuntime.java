@@ -1,5 +1,6 @@
 package io.trireme.node.cri;
 
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -61,7 +62,8 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
      *
      * @param eventLoops NIO event loops
      */
-    public static GrpcContainerRuntime open(Path socket, EventLoopGroup eventLoops) {
+    public static GrpcContainerRuntime open(
+            Path socket, EventLoopGroup eventLoops, ClientInterceptor... interceptors) {
         return new GrpcContainerRuntime(
                 socket,
                 NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(socket))
@@ -73,6 +75,7 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
                         .overrideAuthority("localhost")
                         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                         .disableRetry()
+                        .intercept(interceptors)
                         .directExecutor()
                         .build());
     }

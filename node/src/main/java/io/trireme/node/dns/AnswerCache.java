@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /** Upstream answers, for at most 30 seconds. When it is full, the least recently used one goes. */
 final class AnswerCache {
@@ -55,8 +56,9 @@ final class AnswerCache {
         entries.put(query, new Cached(answer, nanoTime.getAsLong(), seconds, size));
     }
 
-    int size() {
-        return entries.size();
+    /** Any thread may call this. */
+    long count(Predicate<Answer> counted) {
+        return entries.values().stream().map(Cached::answer).filter(counted).count();
     }
 
     /** A negative answer is cached only with an SOA record (RFC 2308 section 5). */

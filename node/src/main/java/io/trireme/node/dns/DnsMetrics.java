@@ -40,14 +40,16 @@ final class DnsMetrics {
 
     private record RequestKind(boolean tcp, boolean ipv4, String type) {}
 
+    private record ResponseKind(String plugin, String code) {}
+
     private final MetricRegistry registry;
     private final Map<RequestKind, Counter> requests = new HashMap<>();
-    private final Map<String, Counter> responses = new HashMap<>();
+    private final Map<ResponseKind, Counter> responses = new HashMap<>();
     private final Timer duration;
     private final Counter successHits;
     private final Counter denialHits;
     private final Counter misses;
-    private final Counter entries;
+    private final Counter lookups;
     private final Counter rateLimited;
 
     DnsMetrics(MetricRegistry registry) {
@@ -60,10 +62,10 @@ final class DnsMetrics {
                                 SERVER,
                                 "zone",
                                 "."));
-        successHits = counter("coredns_cache_hits_total", "server", SERVER, "type", "success");
-        denialHits = counter("coredns_cache_hits_total", "server", SERVER, "type", "denial");
-        misses = counter("coredns_cache_misses_total", "server", SERVER);
-        entries = counter("coredns_cache_entries", "server", SERVER);
+        successHits = registry.counter(ofCache("hits_total", "success"));
+        denialHits = registry.counter(ofCache("hits_total", "denial"));
+        misses = counter("coredns_cache_misses_total", "server", SERVER, "zones", ".");
+        lookups = counter("coredns_cache_requests_total", "server", SERVER, "zones", ".");
         rateLimited = counter("trireme_dns_rate_limited_total");
     }
 
@@ -96,27 +98,48 @@ final class DnsMetrics {
     }
 
     void responded(Answer answer, long nanos) {
+        // Only answers from the cluster's zone are authoritative.
+        String plugin = (answer.flags() & Message.AUTHORITATIVE) != 0 ? "kubernetes" : "forward";
         responses
-                .computeIfAbsent(
-                        code(answer),
-                        code ->
-                                counter(
-                                        "coredns_dns_responses_total",
-                                        "rcode",
-                                        code,
-                                        "server",
-                                        SERVER,
-                                        "zone",
-                                        "."))
+                .computeIfAbsent(new ResponseKind(plugin, code(answer)), this::responseCounter)
                 .inc();
         duration.update(nanos, TimeUnit.NANOSECONDS);
     }
 
-    void cacheLookup(Optional<Answer> found, int size) {
-        found.map(answer -> answer.records().isEmpty() ? denialHits : successHits)
-                .orElse(misses)
-                .inc();
-        entries.inc(size - entries.getCount());
+    private Counter responseCounter(ResponseKind kind) {
+        return counter(
+                "coredns_dns_responses_total",
+                "plugin",
+                kind.plugin(),
+                "rcode",
+                kind.code(),
+                "server",
+                SERVER,
+                "zone",
+                ".");
+    }
+
+    /** Reports the size of this cache from now on. */
+    void observe(AnswerCache cache) {
+        for (boolean denial : List.of(false, true)) {
+            String name = ofCache("entries", denial ? "denial" : "success");
+            registry.remove(name);
+            registry.registerGauge(name, () -> cache.count(answer -> isDenial(answer) == denial));
+        }
+    }
+
+    void cacheLookup(Optional<Answer> found) {
+        lookups.inc();
+        found.map(answer -> isDenial(answer) ? denialHits : successHits).orElse(misses).inc();
+    }
+
+    private static boolean isDenial(Answer answer) {
+        return answer.records().isEmpty();
+    }
+
+    private static String ofCache(String metric, String type) {
+        return MetricName.of(
+                "coredns_cache_" + metric, "server", SERVER, "type", type, "zones", ".");
     }
 
     void forwarded(InetSocketAddress server) {

@@ -48,6 +48,7 @@ final class Forwarder {
     Forwarder(DnsClient client, DnsMetrics metrics) {
         this.client = client;
         this.metrics = metrics;
+        metrics.observe(cache);
     }
 
     /** May be called from any thread. */
@@ -66,7 +67,7 @@ final class Forwarder {
             return;
         }
         Optional<Answer> cached = cache.find(query);
-        metrics.cacheLookup(cached, cache.size());
+        metrics.cacheLookup(cached);
         if (cached.isPresent()) {
             done.accept(cached.get());
             return;

@@ -72,7 +72,8 @@ public final class ServiceProxy implements AutoCloseable {
             Duration checkInterval) {
         this.nftables = new Nftables(commands);
         this.checkInterval = checkInterval;
-        this.metrics = new ProxyMetrics(context.metrics(), context.clock());
+        this.metrics =
+                new ProxyMetrics(context.metrics(), context.clock(), context.nodeAddresses());
         this.changes = new ServiceChanges(context, config);
         this.conntrack = new ConntrackCleaner(commands, metrics);
         this.healthChecks =

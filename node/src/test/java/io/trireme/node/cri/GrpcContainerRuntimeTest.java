@@ -1,6 +1,9 @@
 package io.trireme.node.cri;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.codahale.metrics.MetricRegistry;
 
 import io.grpc.Context;
 import io.grpc.netty.NettyServerBuilder;
@@ -33,7 +36,7 @@ final class GrpcContainerRuntimeTest {
     }
 
     @Test
-    void sandboxMayTakeFourMinutes(@TempDir Path directory) throws Exception {
+    void sandboxMayTakeFourMinutesAndCallsAreCounted(@TempDir Path directory) throws Exception {
         Path socket = directory.resolve("s");
         var loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         var server =
@@ -45,8 +48,17 @@ final class GrpcContainerRuntimeTest {
                         .addService(new TimeoutEcho())
                         .build()
                         .start();
-        try (var runtime = GrpcContainerRuntime.open(socket, loops)) {
+        var metrics = new MetricRegistry();
+        try (var runtime = GrpcContainerRuntime.open(socket, loops, new RuntimeMetrics(metrics))) {
             assertEquals("4m", runtime.runSandbox(Cri.PodSandboxConfig.getDefaultInstance(), ""));
+            assertThrows(CriException.class, runtime::version);
+
+            String name = "kubelet_runtime_operations_%s{operation_type=\"%s\"}";
+            assertEquals(1, metrics.counter(name.formatted("total", "run_podsandbox")).getCount());
+            assertEquals(
+                    0,
+                    metrics.counter(name.formatted("errors_total", "run_podsandbox")).getCount());
+            assertEquals(1, metrics.counter(name.formatted("errors_total", "version")).getCount());
         } finally {
             server.shutdownNow().awaitTermination();
             loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).sync();

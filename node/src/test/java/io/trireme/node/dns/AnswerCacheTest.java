@@ -69,7 +69,7 @@ final class AnswerCacheTest {
             cache.put(query("a."), answer);
         }
 
-        assertEquals(0, cache.size());
+        assertEquals(0, cache.count(_ -> true));
     }
 
     @Test
@@ -81,6 +81,6 @@ final class AnswerCacheTest {
         cache.put(query("c."), address(9));
 
         assertEquals(Optional.empty(), ttlAt(0, "b."));
-        assertEquals(2, cache.size());
+        assertEquals(2, cache.count(_ -> true));
     }
 }

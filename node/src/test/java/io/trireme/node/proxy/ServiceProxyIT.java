@@ -70,8 +70,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 @Tag("root")
 final class ServiceProxyIT {
     private static final String FAILURES =
-            "kubeproxy_sync_proxy_rules_nftables_sync_failures_total";
-    private static final String FULL_SYNCS = "kubeproxy_sync_full_proxy_rules_duration_seconds";
+            "kubeproxy_sync_proxy_rules_nftables_sync_failures_total{ip_family=\"IPv4\"}";
+    private static final String FULL_SYNCS =
+            "kubeproxy_sync_full_proxy_rules_duration_seconds{ip_family=\"IPv4\"}";
     private static final Duration NEVER = Duration.ofHours(1);
 
     private static TestCluster cluster;

@@ -97,7 +97,7 @@ final class RegistryMetrics {
     }
 
     private void plain(Name name, double value) {
-        head(name, name.family().endsWith("_total") ? "counter" : "gauge");
+        head(name, UpstreamTypes.isCounter(name.family()) ? "counter" : "gauge");
         text.sample(name.family(), name.labels(), name.values(), value);
     }
 

@@ -15,14 +15,10 @@ import java.util.concurrent.atomic.LongAdder;
  * estimated from those falls at times, which looks like a restart.
  *
  * <p>A timer whose name ends in {@code _seconds}, before its labels, is one that Kubernetes has
- * too. There it is a histogram, whose buckets can be added up over servers, and so it is here.
+ * too. There it is a histogram, whose buckets can be added up over servers, and so it is here, with
+ * the bounds of {@link UpstreamTypes}.
  */
 public final class SummingRegistry extends MetricRegistry {
-    /** The bounds that Kubernetes' work queues have, 10 ns to 1,000 s. */
-    private static final double[] SECONDS = {
-        1e-8, 1e-7, 1e-6, 1e-5, 1e-4, 1e-3, 0.01, 0.1, 1, 10, 100, 1000
-    };
-
     /** A metric that knows its sum. */
     interface Summed {
         /** In the unit of what it was given; nanoseconds for a timer. */
@@ -31,8 +27,11 @@ public final class SummingRegistry extends MetricRegistry {
 
     @Override
     public Timer timer(String name) {
-        if (name.split("\\{", 2)[0].endsWith("_seconds")) {
-            return timer(name, () -> new BucketTimer(new BucketReservoir()));
+        int brace = name.indexOf('{');
+        String family = brace < 0 ? name : name.substring(0, brace);
+        if (family.endsWith("_seconds")) {
+            return timer(
+                    name, () -> new BucketTimer(new BucketReservoir(UpstreamTypes.bounds(family))));
         }
         return timer(name, () -> new SummedTimer(new SummingReservoir()));
     }
@@ -57,7 +56,11 @@ public final class SummingRegistry extends MetricRegistry {
     }
 
     private static final class BucketReservoir implements Reservoir {
-        private final Buckets seconds = new Buckets(SECONDS);
+        private final Buckets seconds;
+
+        BucketReservoir(double[] bounds) {
+            seconds = new Buckets(bounds);
+        }
 
         @Override
         public int size() {

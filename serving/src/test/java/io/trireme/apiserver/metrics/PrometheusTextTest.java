@@ -142,9 +142,9 @@ final class PrometheusTextTest {
                 text.contains(
                         """
                         work_seconds_bucket{name="a",le="1"} 0
+                        work_seconds_bucket{name="a",le="2.5"} 1
+                        work_seconds_bucket{name="a",le="5"} 1
                         work_seconds_bucket{name="a",le="10"} 1
-                        work_seconds_bucket{name="a",le="100"} 1
-                        work_seconds_bucket{name="a",le="1000"} 1
                         work_seconds_bucket{name="a",le="+Inf"} 1
                         work_seconds_sum{name="a"} 2
                         work_seconds_count{name="a"} 1
@@ -154,7 +154,7 @@ final class PrometheusTextTest {
                 text.contains(
                         """
                         # TYPE work_seconds histogram
-                        work_seconds_bucket{name="a",le="0.00000001"} 0
+                        work_seconds_bucket{name="a",le="0.005"} 0
                         """),
                 text);
     }

@@ -1,6 +1,7 @@
 package io.trireme.node.kubelet.runtime;
 
 import com.codahale.metrics.MetricRegistry;
+import com.codahale.metrics.Timer;
 
 import io.trireme.client.metrics.MetricName;
 import io.trireme.common.loop.Wakeup;
@@ -39,6 +40,8 @@ public final class RuntimeMonitor implements AutoCloseable {
     private static final Duration DOWN_AFTER = Duration.ofSeconds(30);
 
     private final ContainerRuntime runtime;
+    private final Timer relistDuration;
+    private final Timer relistInterval;
     private final Tasks tasks = new Tasks();
     private final Wakeup relist = new Wakeup();
     private final AtomicLong sandboxFailures = new AtomicLong();
@@ -59,9 +62,17 @@ public final class RuntimeMonitor implements AutoCloseable {
         this.runtime = runtime;
         metrics.registerGauge(
                 "kubelet_running_pods", () -> count(Cri.PodSandboxState.SANDBOX_READY));
-        metrics.registerGauge(
-                MetricName.of("kubelet_running_containers", "container_state", "running"),
-                () -> count(Cri.ContainerState.CONTAINER_RUNNING));
+        Map.of(
+                        "created", Cri.ContainerState.CONTAINER_CREATED,
+                        "running", Cri.ContainerState.CONTAINER_RUNNING,
+                        "exited", Cri.ContainerState.CONTAINER_EXITED)
+                .forEach((label, state) ->
+                        metrics.registerGauge(
+                                MetricName.of(
+                                        "kubelet_running_containers", "container_state", label),
+                                () -> count(state)));
+        relistDuration = metrics.timer("kubelet_pleg_relist_duration_seconds");
+        relistInterval = metrics.timer("kubelet_pleg_relist_interval_seconds");
     }
 
     /**
@@ -107,12 +118,16 @@ public final class RuntimeMonitor implements AutoCloseable {
             throws InterruptedException {
         while (true) {
             RuntimeHealth before = health;
-            poll(podChanged);
+            Timer.Context interval = relistInterval.time();
+            try (var _ = relistDuration.time()) {
+                poll(podChanged);
+            }
             if (!health.equals(before)) {
                 healthChanged.run();
             }
             boolean quiet = followingEvents && reachable && health.problems().isEmpty();
             relist.await(quiet ? RELIST_PERIOD_WITH_EVENTS : RELIST_PERIOD);
+            interval.close();
         }
     }
 

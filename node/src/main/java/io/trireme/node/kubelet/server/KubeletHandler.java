@@ -44,7 +44,7 @@ record KubeletHandler(
                     request,
                     authenticator.findByCertificate(request),
                     reply -> {
-                        status.count(endpoint, reply.status());
+                        status.count(endpoint, request.method(), reply.status());
                         target.send(reply);
                     });
             return;
@@ -61,7 +61,7 @@ record KubeletHandler(
             } catch (RuntimeException e) {
                 reply = FAILURES.of(e, request);
             }
-            status.count(endpoint, reply.status());
+            status.count(endpoint, request.method(), reply.status());
             target.send(reply);
         } finally {
             release.run();

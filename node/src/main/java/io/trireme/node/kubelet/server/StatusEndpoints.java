@@ -10,6 +10,7 @@ import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.Readiness;
+import io.trireme.apiserver.metrics.BuildInfo;
 import io.trireme.apiserver.metrics.HealthMetrics;
 import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.apiserver.metrics.PrometheusText;
@@ -41,7 +42,10 @@ final class StatusEndpoints {
             labelled.counter(
                     "kubelet_http_requests_total",
                     "Requests to the kubelet's server, by first path segment and status code.",
+                    "long_running",
+                    "method",
                     "path",
+                    "server_type",
                     "code");
 
     StatusEndpoints(
@@ -61,8 +65,14 @@ final class StatusEndpoints {
                 .add(1, node.nodeName());
     }
 
-    void count(Endpoint endpoint, int status) {
-        requests.increment(endpoint.segment(), Integer.toString(status));
+    void count(Endpoint endpoint, String method, int status) {
+        requests.increment(
+                Boolean.toString(endpoint.upgrades()),
+                // A client can send any method, but only known ones have a verb.
+                endpoint.verb(method).isEmpty() ? "other" : method,
+                endpoint.segment(),
+                "readwrite",
+                Integer.toString(status));
     }
 
     ApiReply pods() {
@@ -95,7 +105,9 @@ final class StatusEndpoints {
     }
 
     ApiReply metrics() {
-        byte[] text = PrometheusText.of(labelled, registry, List.of(volumes)).getBytes(UTF_8);
+        byte[] text =
+                PrometheusText.of(labelled, registry, List.of(volumes, new BuildInfo()))
+                        .getBytes(UTF_8);
         return new ApiReply.Full(
                 200, HttpHeaders.of("Content-Type", PrometheusText.CONTENT_TYPE), text);
     }

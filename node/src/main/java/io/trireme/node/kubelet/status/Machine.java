@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.fabric8.kubernetes.api.model.NodeSystemInfo;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.trireme.api.pod.Amounts;
+import io.trireme.apiserver.metrics.BuildInfo;
 import io.trireme.node.kubelet.pod.HugePages;
 
 import java.io.IOException;
@@ -26,7 +27,6 @@ import java.util.regex.Pattern;
  * @param info without the runtime's version
  */
 public record Machine(Map<String, Quantity> capacity, NodeSystemInfo info) {
-    private static final String KUBELET_VERSION = "v1.36.2+trireme";
 
     /** Reads the facts, and creates the kubelet's directory. */
     public static Machine read(Path rootDirectory, int maxPods) {
@@ -55,7 +55,7 @@ public record Machine(Map<String, Quantity> capacity, NodeSystemInfo info) {
         info.setMachineID(text("/etc/machine-id").strip());
         info.setSystemUUID(text("/sys/class/dmi/id/product_uuid").strip());
         info.setBootID(text("/proc/sys/kernel/random/boot_id").strip());
-        info.setKubeletVersion(KUBELET_VERSION);
+        info.setKubeletVersion(BuildInfo.GIT_VERSION);
         info.setKubeProxyVersion("");
         return new Machine(Collections.unmodifiableMap(capacity), info);
     }

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.client.metrics.MetricName;
 import io.trireme.common.loop.Wakeup;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
@@ -170,7 +171,7 @@ final class ContainerStarter {
             return true;
         }
         parts.events(container).normal(situation.pod(), "Started", "Container started");
-        parts.context().metrics().counter("kubelet_started_containers_total").inc();
+        countStart(container);
         waiting.remove(container.name());
         gates.remove(container.name());
         worker.signal();
@@ -309,5 +310,18 @@ final class ContainerStarter {
 
     private RetryGate gate(PodContainer container) {
         return gates.computeIfAbsent(container.name(), _ -> new RetryGate(RETRY_MAX, worker));
+    }
+
+    private void countStart(PodContainer container) {
+        String type =
+                switch (container.role()) {
+                    case INIT, SIDECAR -> "init_container";
+                    case APP -> "container";
+                    case EPHEMERAL -> "ephemeral_container";
+                };
+        parts.context()
+                .metrics()
+                .counter(MetricName.of("kubelet_started_containers_total", "container_type", type))
+                .inc();
     }
 }

@@ -9,6 +9,7 @@ import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.client.metrics.MetricName;
 import io.trireme.common.loop.Backoff;
 import io.trireme.common.loop.Wakeup;
 import io.trireme.node.RestoredVersion;
@@ -170,7 +171,7 @@ final class PodWorker {
                 probers) {
             while (true) {
                 try {
-                    if (sync()) {
+                    if (timedSync()) {
                         return;
                     }
                     backoff.reset();
@@ -201,6 +202,17 @@ final class PodWorker {
                 .addKeyValue("reason", e.toString())
                 .setCause(expected ? null : e)
                 .log("pod sync failed, will retry");
+    }
+
+    private boolean timedSync() throws IOException, InterruptedException {
+        String name =
+                MetricName.of(
+                        "kubelet_pod_worker_duration_seconds",
+                        "operation_type",
+                        observed ? "sync" : "create");
+        try (var _ = parts.context().metrics().timer(name).time()) {
+            return sync();
+        }
     }
 
     /** Returns true when the pod is gone from the API and from the node. */
