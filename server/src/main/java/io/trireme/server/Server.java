@@ -150,6 +150,7 @@ public final class Server implements AutoCloseable {
         features.add(new ArchiveRoutes(core.archive()));
         features.add(new ArchiveStatusSource(core.archive()::status));
         features.addMetrics(core.archive().metrics());
+        features.addMetrics(core.resources().metrics());
         features.add(
                 new HistoryRoutes(
                         core.archive().history(), core.resources().catalog(), reader, authorizer));

@@ -74,9 +74,4 @@ public interface Aggregation {
      * returned until something changes.
      */
     List<ObjectNode> openApiV2();
-
-    /** The APIServices that name a Service. */
-    default List<RemoteApi> remoteApis() {
-        return List.of();
-    }
 }

@@ -8,6 +8,7 @@ import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
+import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.serving.TextReply;
 import io.trireme.serving.client.UpstreamException;
 
@@ -95,9 +96,8 @@ public final class RemoteAggregation implements Aggregation, AutoCloseable {
         return TextReply.of(503, why + "\n");
     }
 
-    @Override
-    public List<RemoteApi> remoteApis() {
-        return apis.all();
+    public MetricSource metrics() {
+        return apis::printMetrics;
     }
 
     @Override

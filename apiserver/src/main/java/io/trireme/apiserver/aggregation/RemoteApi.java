@@ -4,6 +4,7 @@ import io.trireme.api.GroupVersion;
 import io.trireme.api.kinds.Fields;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 import java.util.Optional;
 
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param caBundle PEM in Base64; empty for the authorities that this machine trusts
  * @param insecure whether the server's certificate is not looked at
  * @param available as its condition says
+ * @param reason of that condition, or empty
  */
 public record RemoteApi(
         String name,
@@ -24,6 +26,7 @@ public record RemoteApi(
         String caBundle,
         boolean insecure,
         boolean available,
+        String reason,
         int groupPriority,
         int versionPriority) {
     /**
@@ -36,6 +39,7 @@ public record RemoteApi(
         if (!service.isObject() || group.isEmpty()) {
             return Optional.empty();
         }
+        JsonNode condition = availableCondition(apiService);
         return Optional.of(
                 new RemoteApi(
                         Fields.text(apiService, "metadata", "name"),
@@ -45,15 +49,18 @@ public record RemoteApi(
                         (int) Fields.number(service, "port"),
                         Fields.text(spec, "caBundle"),
                         Fields.flag(spec, "insecureSkipTLSVerify"),
-                        isAvailable(apiService),
+                        Fields.text(condition, "status").equals("True"),
+                        Fields.text(condition, "reason"),
                         (int) Fields.number(spec, "groupPriorityMinimum"),
                         (int) Fields.number(spec, "versionPriority")));
     }
 
-    private static boolean isAvailable(JsonNode apiService) {
+    private static JsonNode availableCondition(JsonNode apiService) {
         return Fields.objects(apiService, "status", "conditions").stream()
                 .filter(condition -> Fields.text(condition, "type").equals("Available"))
-                .anyMatch(condition -> Fields.text(condition, "status").equals("True"));
+                .map(JsonNode.class::cast)
+                .findFirst()
+                .orElse(MissingNode.getInstance());
     }
 
     /** {@code /apis/GROUP/VERSION}. */

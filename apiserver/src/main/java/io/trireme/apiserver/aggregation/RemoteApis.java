@@ -3,6 +3,7 @@ package io.trireme.apiserver.aggregation;
 import io.trireme.api.GroupResource;
 import io.trireme.apiserver.Derived;
 import io.trireme.apiserver.ObjectReader;
+import io.trireme.apiserver.metrics.PrometheusText;
 
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ public final class RemoteApis implements AutoCloseable {
     private static final String OPEN_API = "/openapi/v3";
 
     private final ObjectReader objects;
+    private final AvailabilityMetrics metrics = new AvailabilityMetrics();
     private final Derived<Present> present;
 
     private record Present(List<RemoteApi> all, Map<String, RemoteApi> byVersion) {}
@@ -52,6 +54,10 @@ public final class RemoteApis implements AutoCloseable {
         return Optional.ofNullable(byVersion.get(path.substring(start, version)));
     }
 
+    void printMetrics(PrometheusText text) {
+        metrics.print(text, all());
+    }
+
     /** Where a part of a path ends. */
     private static int end(String path, int from) {
         for (int i = from; i < path.length(); i++) {
@@ -66,6 +72,7 @@ public final class RemoteApis implements AutoCloseable {
     private Present read() {
         var all =
                 objects.stream(RESOURCE, "").map(RemoteApi::of).flatMap(Optional::stream).toList();
+        metrics.update(all);
         var byVersion = new TreeMap<String, RemoteApi>();
         all.forEach(api -> byVersion.put(api.version().toString(), api));
         return new Present(all, byVersion);

@@ -116,7 +116,8 @@ public final class FlowControl {
         private final FlowSchema schema;
         private final Level level;
         private final int seatsMax;
-        private final FlowMetrics.Schema schemaMetrics;
+        private final FlowMetrics.Schema regularMetrics;
+        private final FlowMetrics.Schema watchMetrics;
 
         private Route(FlowSchema schema, Level level) {
             this.schema = schema;
@@ -124,7 +125,8 @@ public final class FlowControl {
             seatsMax =
                     WorkEstimator.seatsMax(
                             level.bounds.nominal(), level.config.queuing().handSize());
-            schemaMetrics = metrics.of(schema, level.config);
+            regularMetrics = metrics.of(schema, level.config, "regular");
+            watchMetrics = metrics.of(schema, level.config, "watch");
         }
 
         /**
@@ -136,6 +138,7 @@ public final class FlowControl {
                 throws InterruptedException {
             long flow = ShuffleSharding.hash(schema.name(), schema.flow(info, user));
             int seats = estimator.seats(info, request.query(), seatsMax);
+            var schemaMetrics = info.isWatch() ? watchMetrics : regularMetrics;
             int bodyBytes = request.body().length;
             var body =
                     level.config.exempt() || bodyBytes <= BodyShares.SMALL_BYTES_MAX

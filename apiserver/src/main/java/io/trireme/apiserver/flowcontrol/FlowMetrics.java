@@ -18,7 +18,7 @@ final class FlowMetrics {
         0, 0.005, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30
     };
     private static final double[] LENGTHS = {0, 10, 25, 50, 100, 250, 500, 1000};
-    private static final double[] SEATS = {1, 2, 4, 10};
+    private static final double[] SEATS = {1, 2, 4, 8, 16, 32, 64, 100};
 
     private final Counter dispatched;
     private final Counter rejected;
@@ -68,7 +68,8 @@ final class FlowMetrics {
                         "Time that a request held its seats.",
                         SECONDS,
                         SCHEMA,
-                        LEVEL);
+                        LEVEL,
+                        "type");
         queueLength =
                 all.histogram(
                         PREFIX + "request_queue_length_after_enqueue",
@@ -109,8 +110,11 @@ final class FlowMetrics {
         demandPeak.of(level).set(seats);
     }
 
-    Schema of(FlowSchema schema, LevelConfig level) {
-        return new Schema(schema.name(), level);
+    /**
+     * @param type {@code regular} or {@code watch}
+     */
+    Schema of(FlowSchema schema, LevelConfig level, String type) {
+        return new Schema(schema.name(), level, type);
     }
 
     /** The series that every dispatched request updates. */
@@ -120,10 +124,11 @@ final class FlowMetrics {
             DoubleConsumer seats,
             DoubleConsumer execution) {}
 
-    /** The metrics of one flow schema. */
+    /** The metrics of one flow schema's watches, or of its other requests. */
     final class Schema {
         private final String schema;
         private final String level;
+        private final String type;
         private final String arrivalRejection;
         private final AtomicLong runningRequests;
         private final AtomicLong runningSeats;
@@ -131,7 +136,8 @@ final class FlowMetrics {
         /** Null until the first request, so that an unused schema has no histograms. */
         private volatile Series series;
 
-        private Schema(String schema, LevelConfig config) {
+        private Schema(String schema, LevelConfig config, String type) {
+            this.type = type;
             this.schema = schema;
             level = config.name();
             arrivalRejection =
@@ -171,7 +177,7 @@ final class FlowMetrics {
                                 dispatched.of(schema, level),
                                 waitDuration.of("true", schema, level),
                                 estimatedSeats.of(schema, level),
-                                execution.of(schema, level));
+                                execution.of(schema, level, type));
             }
             series.dispatched.increment();
             series.waitDuration.accept((double) waitedNanos / 1e9);

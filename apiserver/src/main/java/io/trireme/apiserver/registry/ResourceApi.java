@@ -21,6 +21,7 @@ import io.trireme.apiserver.WarningHeader;
 import io.trireme.apiserver.aggregation.Aggregation;
 import io.trireme.apiserver.aggregation.RemoteAggregation;
 import io.trireme.apiserver.aggregation.RemoteCalls;
+import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.apiserver.rbac.Authorizer;
 import io.trireme.apiserver.rbac.RbacIndex;
 import io.trireme.apiserver.registry.admission.ActiveNamespaces;
@@ -88,6 +89,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
             new GroupVersion(CustomDefinition.RESOURCE.group(), "v1");
 
     private final ServedResources served;
+    private final UsageMetrics usage;
     private final ResourceCatalog catalog;
     private final CacheFeed feed;
     private final ResourceLookup lookup;
@@ -126,6 +128,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
         var resources = builtIn.all();
         var caches = builtIn.caches();
         served = new ServedResources(resources, definitions);
+        usage = new UsageMetrics(served);
         feed = new CacheFeed(store, caches.values(), memory);
         reader = new CacheReader(caches, new ParsedObjects());
         index = new CacheIndex(caches);
@@ -296,6 +299,14 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
         return api;
     }
 
+    /** The metrics of objects, of deprecated APIs and of aggregated APIs. */
+    public MetricSource metrics() {
+        return text -> {
+            usage.print(text);
+            aggregation.metrics().print(text);
+        };
+    }
+
     @Override
     public int objectCount(RequestInfo info) {
         return served.find(info.groupVersion(), info.resource())
@@ -311,6 +322,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
         if (deprecation.isEmpty()) {
             return answer(resource, request, info, user);
         }
+        usage.deprecatedRequested(info);
         try {
             return WarningHeader.addTo(answer(resource, request, info, user), deprecation.get());
         } catch (ApiStatusException refused) {

@@ -13,6 +13,7 @@ import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.ResourceCatalog;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.aggregation.Aggregation;
+import io.trireme.apiserver.metrics.BuildInfo;
 import io.trireme.apiserver.metrics.HealthMetrics;
 import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.apiserver.tokens.ServiceAccountTokens;
@@ -95,8 +96,7 @@ public final class Router implements ApiHandler {
         this.readyz = healthMetrics.observed("readyz", parts.ready());
         this.healthz = healthMetrics.observed("healthz", healthz(parts));
         this.status = new StatusPage(parts.clock());
-        var discoveryMetrics = new DiscoveryMetrics(aggregation);
-        this.metrics = () -> parts.metrics().get() + PrometheusText.of(discoveryMetrics);
+        this.metrics = () -> parts.metrics().get() + PrometheusText.of(new BuildInfo());
         this.extensions = parts.extensions();
     }
 

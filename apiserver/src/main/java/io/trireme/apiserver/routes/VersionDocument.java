@@ -1,13 +1,13 @@
 package io.trireme.apiserver.routes;
 
+import io.trireme.apiserver.metrics.BuildInfo;
+
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.util.Locale;
-
 /** {@code /version}: which Kubernetes the API is, and what runs it. */
 public final class VersionDocument {
-    public static final String GIT_VERSION = "v1.36.2+trireme";
+    public static final String GIT_VERSION = BuildInfo.GIT_VERSION;
 
     /** The version whose API this is. */
     static final String EMULATED = "1.36";
@@ -17,8 +17,8 @@ public final class VersionDocument {
     static ObjectNode tree() {
         return JsonNodeFactory.instance
                 .objectNode()
-                .put("major", "1")
-                .put("minor", "36")
+                .put("major", BuildInfo.MAJOR)
+                .put("minor", BuildInfo.MINOR)
                 .put("emulationMajor", "1")
                 .put("emulationMinor", "36")
                 .put("minCompatibilityMajor", "1")
@@ -26,15 +26,9 @@ public final class VersionDocument {
                 .put("gitVersion", GIT_VERSION)
                 .put("gitCommit", "")
                 .put("gitTreeState", "")
-                .put("buildDate", "1970-01-01T00:00:00Z")
-                .put("goVersion", "java" + Runtime.version().feature())
-                .put("compiler", "javac")
-                .put("platform", platform());
-    }
-
-    private static String platform() {
-        String arch = System.getProperty("os.arch", "");
-        String name = System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
-        return name + "/" + (arch.equals("aarch64") ? "arm64" : arch);
+                .put("buildDate", BuildInfo.BUILD_DATE)
+                .put("goVersion", BuildInfo.RUNTIME)
+                .put("compiler", BuildInfo.COMPILER)
+                .put("platform", BuildInfo.PLATFORM);
     }
 }

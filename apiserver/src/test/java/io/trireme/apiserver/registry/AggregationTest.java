@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.apiserver.HttpHeaders;
+import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.apiserver.upstream.ClientIdentity;
 import io.trireme.store.memory.InMemoryStore;
 
@@ -122,13 +123,16 @@ final class AggregationTest {
         awaitReason("Passed");
 
         String series = "aggregator_unavailable_apiservice{name=\"v1.%s.example.com\"} %d\n";
-        assertTrue(registry.get("/metrics").body().contains(series.formatted("ext", 0)));
+        assertTrue(PrometheusText.of(registry.api.metrics()).contains(series.formatted("ext", 0)));
 
         assertEquals(
                 200,
                 registry.call("DELETE", "/api/v1/namespaces/default/services/webhook", "")
                         .status());
-        await(() -> registry.get("/metrics").body().contains(series.formatted("ext", 1)));
+        await(() -> PrometheusText.of(registry.api.metrics()).contains(series.formatted("ext", 1)));
+        String losses =
+                "aggregator_unavailable_apiservice_total{name=\"v1.ext.example.com\",reason=\"ServiceNotFound\"} 1\n";
+        assertTrue(PrometheusText.of(registry.api.metrics()).contains(losses));
     }
 
     @Test

@@ -276,7 +276,12 @@ final class RelayedWatchTest {
 
         assertTrue(watch.ended.get(LIMIT.toSeconds(), TimeUnit.SECONDS));
         assertEquals(List.of("seen"), watch.names());
-        assertEquals(1, registry.metrics.counter("apiserver_terminated_watchers_total").getCount());
+        assertEquals(
+                1,
+                registry.metrics
+                        .counter(
+                                "apiserver_terminated_watchers_total{group=\"\",resource=\"configmaps\"}")
+                        .getCount());
         assertEquals(0, registry.metrics.counter("apiserver_registered_watchers").getCount());
     }
 

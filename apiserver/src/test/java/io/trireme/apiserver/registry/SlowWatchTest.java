@@ -90,7 +90,9 @@ final class SlowWatchTest {
 
     @Test
     void overtakenWatchEndsWithoutAGapAndItsClientIsToldToListAnew() throws Exception {
-        var terminated = registry.metrics.counter("apiserver_terminated_watchers_total");
+        var terminated =
+                registry.metrics.counter(
+                        "apiserver_terminated_watchers_total{group=\"\",resource=\"configmaps\"}");
         var sink = new StalledSink();
         var ended = watch(create("before", 1), sink);
         String last = create("seen", 1);

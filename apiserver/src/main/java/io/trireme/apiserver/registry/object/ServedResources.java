@@ -139,4 +139,9 @@ public final class ServedResources implements ResourceCatalog {
     public List<ResourceDefinition> definitions() {
         return present.definitions();
     }
+
+    /** One of the served forms of each stored resource. */
+    public List<Resource> stored() {
+        return present.byStorage().values().stream().map(List::getFirst).toList();
+    }
 }

@@ -42,7 +42,7 @@ public final class Watching {
     private final Listing listing;
     private final Clock clock;
     private final ReplyMemory memory;
-    private final Counter terminated;
+    private final MetricRegistry metrics;
     private final Counter open;
 
     public Watching(
@@ -55,7 +55,7 @@ public final class Watching {
         this.feed = feed;
         this.listing = listing;
         this.clock = clock;
-        terminated = metrics.counter("apiserver_terminated_watchers_total");
+        this.metrics = metrics;
         open = metrics.counter("apiserver_registered_watchers");
     }
 
@@ -186,6 +186,7 @@ public final class Watching {
     /** One watch. */
     private final class Session {
         private final Resource resource;
+        private final Counter terminated;
         private final Renderer renderer;
         private final WatchLines lines;
         private final ListOptions options;
@@ -203,6 +204,13 @@ public final class Watching {
                 Start start,
                 BodySink sink) {
             this.resource = resource;
+            this.terminated =
+                    metrics.counter(
+                            "apiserver_terminated_watchers_total{group=\""
+                                    + resource.storage().group()
+                                    + "\",resource=\""
+                                    + resource.storage().resource()
+                                    + "\"}");
             this.renderer = new Renderer(resource, clock);
             this.lines = new WatchLines(options.selection(), form, renderer);
             this.options = options;
