@@ -67,6 +67,8 @@ lay_out() {
   install -m 644 "$root/LICENSE" "$root"/{README,CHANGELOG,NOTICE,SECURITY}.md "$tree/"
   install -m 644 "$root"/deploy/three-nodes/*.{service,timer,path,conf} "$tree/share/systemd/"
   install -m 644 "$root"/deploy/{three-nodes,examples}/*.yaml "$root"/deploy/three-nodes/*.json "$tree/share/examples/"
+  "$root/deploy/packaging/prometheus-rule.sh" >"$tree/share/examples/prometheus-rule.yaml"
+  chmod 644 "$tree/share/examples/prometheus-rule.yaml"
   install -m 755 "$root/deploy/examples/outside-client.sh" "$tree/share/examples/"
   cp -r "$root"/deploy/unattended/{cloud-init,ansible} "$tree/share/"
 }

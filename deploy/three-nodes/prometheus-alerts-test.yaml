@@ -361,13 +361,14 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'up{job="trireme",instance="good"}', values: 1x60}
-      - {series: 'kubeproxy_sync_proxy_rules_nftables_sync_failures_total{job="kubelet",node="bad"}', values: 0+1x30}
+      - {series: 'kubeproxy_sync_proxy_rules_nftables_sync_failures_total{job="kubelet",node="bad",ip_family="IPv4"}', values: 0+1x30}
+      - {series: 'kubeproxy_sync_proxy_rules_nftables_sync_failures_total{job="kubelet",node="bad",ip_family="IPv6"}', values: 0+1x30}
       - {series: 'kubeproxy_sync_proxy_rules_nftables_sync_failures_total{job="kubelet",node="good"}', values: 0 1x29}
     alert_rule_test:
       - alertname: TriremeServiceProxyFails
         eval_time: 15m
         exp_alerts:
-          - exp_labels: {job: kubelet, node: bad, severity: page}
+          - exp_labels: {node: bad, severity: page}
             exp_annotations:
               summary: "bad cannot program its Services, so their traffic goes to old endpoints. The agent's log has nft's error."
               runbook: /opt/trireme/docs/runbooks/alerts.md#triremeserviceproxyfails
@@ -447,3 +448,40 @@ tests:
               summary: "bad replaced its damaged or lost data. Check its log and disk."
               runbook: /opt/trireme/docs/runbooks/status.md#self-repair
               runbook_url: https://good/trireme/console/runbooks/status#self-repair
+  # The third server is scraped at first, and then leaves the Service.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="trireme",instance="good"}', values: 1x30}
+      - {series: 'up{job="trireme",instance="other"}', values: 0x30}
+      - {series: 'up{job="trireme",instance="bad"}', values: 1x10 stale}
+      - {series: 'trireme_server_unhealthy{member="good",cause="disk"}', values: 0x30}
+      - {series: 'trireme_server_unhealthy{member="good",cause="cpu"}', values: 0x30}
+      - {series: 'trireme_server_unhealthy{member="other",cause="disk"}', values: 0x30}
+      - {series: 'trireme_server_unhealthy{member="bad",cause="disk"}', values: 0x30}
+    alert_rule_test:
+      - alertname: TriremeServerMissing
+        eval_time: 9m
+        exp_alerts: []
+      - alertname: TriremeServerMissing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: ticket}
+            exp_annotations:
+              summary: "The Service kubernetes lacks 1 of the servers. trireme status shows which are down."
+              runbook: /opt/trireme/docs/runbooks/status.md#server-down
+              runbook_url: https://good/trireme/console/runbooks/status#server-down
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="trireme",instance="good"}', values: 1x60}
+      - {series: 'kubelet_certificate_manager_client_ttl_seconds{node="bad"}', values: 9000000x30}
+      - {series: 'kubelet_certificate_manager_server_ttl_seconds{node="bad"}', values: 86400x30}
+      - {series: 'kubelet_certificate_manager_client_ttl_seconds{node="good"}', values: 9000000x30}
+    alert_rule_test:
+      - alertname: TriremeNodeCertificateExpires
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {node: bad, severity: ticket}
+            exp_annotations:
+              summary: "A certificate of bad expires in 1d 0h 0m 0s. The agent's log says why it is not renewed."
+              runbook: /opt/trireme/docs/runbooks/alerts.md#triremenodecertificateexpires
+              runbook_url: https://good/trireme/console/runbooks/alerts#triremenodecertificateexpires

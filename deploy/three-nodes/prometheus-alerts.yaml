@@ -21,6 +21,15 @@ groups:
           summary: "{{ $labels.instance }} cannot be scraped. Restore it: if another server fails, the cluster loses its quorum."
           runbook: /opt/trireme/docs/runbooks/status.md#server-down
           runbook_url: 'https://{{ range query `topk(1, trireme_server_version or up{job="trireme"})` }}{{ .Labels.instance }}{{ end }}/trireme/console/runbooks/status#server-down'
+      - alert: TriremeServerMissing
+        # A ServiceMonitor finds the servers in the Service `kubernetes`, which drops a server that is down.
+        expr: count(count by (member) (trireme_server_unhealthy)) - count(up{job="trireme"}) > 0
+        for: 2m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The Service kubernetes lacks {{ $value }} of the servers. trireme status shows which are down."
+          runbook: /opt/trireme/docs/runbooks/status.md#server-down
+          runbook_url: 'https://{{ range query `topk(1, trireme_server_version or up{job="trireme"})` }}{{ .Labels.instance }}{{ end }}/trireme/console/runbooks/status#server-down'
       - alert: TriremeServerUnhealthy
         expr: max by (member, cause) (trireme_server_unhealthy) == 1
         for: 1m

@@ -11,6 +11,13 @@ groups:
           summary: "The agent of {{ $labels.node }} cannot be scraped. Check the machine, its service trireme-agent and its port 10250."
           runbook: /opt/trireme/docs/runbooks/alerts.md#triremeagentdown
           runbook_url: 'https://{{ range query `topk(1, trireme_server_version or up{job="trireme"})` }}{{ .Labels.instance }}{{ end }}/trireme/console/runbooks/alerts#triremeagentdown'
+      - alert: TriremeNodeCertificateExpires
+        expr: min by (node) ({__name__=~"kubelet_certificate_manager_(client|server)_ttl_seconds"}) < 7 * 86400
+        labels: {severity: ticket}
+        annotations:
+          summary: "A certificate of {{ $labels.node }} expires in {{ $value | humanizeDuration }}. The agent's log says why it is not renewed."
+          runbook: /opt/trireme/docs/runbooks/alerts.md#triremenodecertificateexpires
+          runbook_url: 'https://{{ range query `topk(1, trireme_server_version or up{job="trireme"})` }}{{ .Labels.instance }}{{ end }}/trireme/console/runbooks/alerts#triremenodecertificateexpires'
       - alert: TriremeNodeMemoryNearlyFull
         expr: container_memory_working_set_bytes{id="/"} / on (node) machine_memory_bytes > 0.9
         for: 10m
@@ -28,7 +35,7 @@ groups:
           runbook: /opt/trireme/docs/runbooks/alerts.md#triremenodedisknearlyfull
           runbook_url: 'https://{{ range query `topk(1, trireme_server_version or up{job="trireme"})` }}{{ .Labels.instance }}{{ end }}/trireme/console/runbooks/alerts#triremenodedisknearlyfull'
       - alert: TriremeServiceProxyFails
-        expr: increase(kubeproxy_sync_proxy_rules_nftables_sync_failures_total[5m]) > 0
+        expr: max by (node) (increase(kubeproxy_sync_proxy_rules_nftables_sync_failures_total[5m])) > 0
         for: 10m
         labels: {severity: page}
         annotations:
