@@ -5,7 +5,9 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.trireme.api.pod.Amounts;
+import io.trireme.api.pod.PodResources;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.env.VariableExpansion;
@@ -118,14 +120,41 @@ public final class ContainerConfigs {
             case "Guaranteed" -> OOM_SCORE_GUARANTEED;
             case "BestEffort" -> OOM_SCORE_BEST_EFFORT;
             default -> {
-                long request =
-                        Amounts.of(ResourceLimits.requirements(container).getRequests())
-                                .amount(Amounts.MEMORY);
+                long request = protectedMemory(pod, container);
                 long share = 1000 * Math.min(request, nodeMemoryBytes) / nodeMemoryBytes;
                 yield Math.clamp(
                         1000 - share, 1000 + OOM_SCORE_GUARANTEED, OOM_SCORE_BEST_EFFORT - 1);
             }
         };
+    }
+
+    /**
+     * A container's request, and an equal part of what only its pod requests. A sidecar counts as
+     * at least the smallest app container, so that it is not killed before all that depend on it.
+     */
+    private static long protectedMemory(Pod pod, Container container) {
+        PodSpec spec = pod.getSpec();
+        long request = ResourceLimits.memoryRequest(container);
+        if ("Always".equals(container.getRestartPolicy())
+                && spec.getInitContainers().contains(container)) {
+            request =
+                    Math.max(
+                            request,
+                            spec.getContainers().stream()
+                                    .mapToLong(ResourceLimits::memoryRequest)
+                                    .min()
+                                    .orElse(0));
+        }
+        if (spec.getResources() == null) {
+            return request;
+        }
+        Pod containersOnly = ObjectCodec.copy(pod);
+        containersOnly.getSpec().setResources(null);
+        long unassigned =
+                PodResources.requests(pod).amount(Amounts.MEMORY)
+                        - PodResources.requests(containersOnly).amount(Amounts.MEMORY);
+        return request
+                + unassigned / (spec.getInitContainers().size() + spec.getContainers().size());
     }
 
     private static Map<String, String> annotations(Pod pod, PodAction.Start start) {

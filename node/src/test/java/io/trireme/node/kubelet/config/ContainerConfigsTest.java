@@ -12,6 +12,8 @@ import io.trireme.node.kubelet.pod.PodContainer;
 import io.trireme.node.kubelet.pod.Scene;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -96,5 +98,28 @@ class ContainerConfigsTest {
         assertEquals(
                 7,
                 config(spec, numbered).getLinux().getSecurityContext().getRunAsUser().getValue());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    \"\"                                              | 750 | 750
+                    ,'resources':{'requests':{'memory':'768Mi'}}    | 500 | 500
+                    """,
+            quoteCharacter = '"')
+    void oomKillerTakesNoSidecarBeforeItsAppAndCountsThePodsOwnRequest(
+            String podLevel, int sidecar, int app) {
+        Pod pod =
+                Scene.pod(
+                        "{'initContainers':[{'name':'s','restartPolicy':'Always'}],'containers':[{'name':'a','resources':{'requests':{'memory':'256Mi'}}}]%s}"
+                                .formatted(podLevel));
+        var configs = new ContainerConfigs(Path.of("/seccomp"), 1 << 30, List.of());
+        assertEquals(
+                List.of(sidecar, app),
+                PodContainer.of(pod).stream()
+                        .map(one -> (int) configs.resources(pod, one.spec()).getOomScoreAdj())
+                        .toList());
     }
 }
