@@ -59,9 +59,14 @@ final class HttpProbe {
         action.getHttpHeaders()
                 .forEach(header ->
                         headers.add(header.getName(), requireNonNullElse(header.getValue(), "")));
-        Map.of("User-Agent", userAgent, "Accept", "*/*").entrySet().stream()
-                .filter(standard -> !headers.contains(standard.getKey()))
-                .forEach(standard -> headers.set(standard.getKey(), standard.getValue()));
+        Map.of("User-Agent", userAgent, "Accept", "*/*")
+                .forEach((name, standard) -> {
+                    if (!headers.contains(name)) {
+                        headers.set(name, standard);
+                    } else if (headers.get(name).isEmpty()) {
+                        headers.remove(name);
+                    }
+                });
         for (int redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
             Response response = exchange(uri, headers, deadline);
             if (response.status() / 100 != 3 || response.location().isEmpty()) {

@@ -129,6 +129,24 @@ class ChecksIT {
     }
 
     @Test
+    void emptyValueRemovesADefaultHeader() throws InterruptedException {
+        var names = new CopyOnWriteArrayList<String>();
+        server.createContext(
+                "/names",
+                exchange -> {
+                    names.addAll(exchange.getRequestHeaders().keySet());
+                    exchange.sendResponseHeaders(200, -1);
+                    exchange.close();
+                });
+        assertEquals(
+                "SUCCESS",
+                probe(
+                        "'httpGet':{'port':'web','path':'names','httpHeaders':[{'name':'accept','value':''},{'name':'User-Agent'}]}",
+                        30));
+        assertEquals(List.of("Connection", "Host"), names.stream().sorted().toList());
+    }
+
+    @Test
     void lineBreakInAHeaderSendsNothing() throws InterruptedException {
         assertTrue(
                 probe(
