@@ -20,6 +20,7 @@ public final class Sysctls {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long CONNTRACK_PER_CORE = 32_768;
     private static final long CONNTRACK_MIN = 131_072;
+    private static final long CONNTRACK_MAX = 1_048_576;
 
     /** Both on every node: pods have link-local addresses, which policies must cover. */
     private static final List<String> BRIDGE_FILTERS =
@@ -76,7 +77,7 @@ public final class Sysctls {
      */
     public void syncConntrackMax(int cores) throws InterruptedException {
         String name = "netfilter/nf_conntrack_max";
-        long wanted = Math.max(CONNTRACK_MIN, CONNTRACK_PER_CORE * cores);
+        long wanted = Math.clamp(CONNTRACK_PER_CORE * cores, CONNTRACK_MIN, CONNTRACK_MAX);
         if (commands.execute(List.of("test", "-w", NET + name), "", TIMEOUT).exitCode() == 0) {
             long size = Long.parseLong(read(name));
             // 0 means no limit.

@@ -30,7 +30,13 @@ final class ConntrackMaxTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"7680, 1, 131072", "262144, 16, 524288", "262144, 2, 262144", "0, 2, 0"})
+    @CsvSource({
+        "7680, 1, 131072",
+        "262144, 16, 524288",
+        "262144, 2, 262144",
+        "0, 2, 0",
+        "262144, 128, 1048576"
+    })
     void tableOnlyGrows(String before, int cores, String after) throws Exception {
         Path file = Files.writeString(directory.resolve("max"), before + "\n");
 
