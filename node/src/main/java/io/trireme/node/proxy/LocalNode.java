@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.trireme.node.linux.IpPrefix;
 import io.trireme.node.network.NodeNetwork;
 
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 
@@ -15,7 +16,7 @@ import java.util.Map;
  * @param zone empty if the node has no zone label
  * @param podRanges hold the node's pods. Another CNI plugin may use all of the cluster's ranges
  */
-record LocalNode(String name, String zone, List<IpPrefix> podRanges) {
+record LocalNode(String name, String zone, List<IpPrefix> podRanges, List<InetAddress> addresses) {
     static LocalNode of(Node node, ProxyConfig config) {
         var network = NodeNetwork.of(node);
         List<IpPrefix> cluster = network.encryption().clusterRanges();
@@ -23,6 +24,7 @@ record LocalNode(String name, String zone, List<IpPrefix> podRanges) {
         return new LocalNode(
                 node.getMetadata().getName(),
                 labels.getOrDefault("topology.kubernetes.io/zone", ""),
-                config.runsPodNetwork() || cluster.isEmpty() ? network.podRanges() : cluster);
+                config.runsPodNetwork() || cluster.isEmpty() ? network.podRanges() : cluster,
+                network.addresses());
     }
 }

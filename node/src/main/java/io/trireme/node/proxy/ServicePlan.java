@@ -172,12 +172,7 @@ record ServicePlan(
             for (Frontend frontend : like(clusterIp, ingressIps())) {
                 frontends.add(
                         new FrontendPlan(
-                                frontend,
-                                port,
-                                false,
-                                target,
-                                outside,
-                                sourceRanges(frontend.family())));
+                                frontend, port, false, target, outside, sourceRanges(frontend)));
             }
             var unrestricted = new ArrayList<>(like(clusterIp, orEmpty(spec.getExternalIPs())));
             if (isPort(nodePort)) {
@@ -228,7 +223,7 @@ record ServicePlan(
         }
 
         /** An invalid range, or one of the other family, admits nobody. */
-        private Optional<List<IpPrefix>> sourceRanges(IpFamily family) {
+        private Optional<List<IpPrefix>> sourceRanges(Frontend frontend) {
             List<String> texts = SourceRanges.of(service);
             var ranges = new ArrayList<IpPrefix>();
             for (String text : texts) {
@@ -237,7 +232,12 @@ record ServicePlan(
                                 ranges::add,
                                 () -> problems.add("invalid source range \"" + text + "\""));
             }
-            ranges.removeIf(range -> range.family() != family);
+            ranges.removeIf(range -> range.family() != frontend.family());
+            // A node that holds the address connects to it from that same address.
+            if (ranges.stream()
+                    .anyMatch(range -> node.addresses().stream().anyMatch(range::contains))) {
+                ranges.add(IpPrefix.of(frontend.address().orElseThrow()));
+            }
             return texts.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(ranges));
         }
 

@@ -88,7 +88,7 @@ public final class ServiceProxy implements AutoCloseable {
                                 log.atInfo()
                                         .addKeyValue("change", change)
                                         .log("conntrack sysctl set"));
-        this.node = new LocalNode(context.nodeName(), "", List.of());
+        this.node = new LocalNode(context.nodeName(), "", List.of(), List.of());
         this.threads =
                 List.of(
                         BackgroundLoop.restarting("service-proxy", this::run),

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 final class RulesetTest {
-    private static final LocalNode NODE = new LocalNode("here", "", List.of());
+    private static final LocalNode NODE = new LocalNode("here", "", List.of(), List.of());
 
     private final Ruleset ruleset = new Ruleset(NODE, FrontendRules.Layout.SHARED_CHAINS);
 

@@ -18,13 +18,15 @@ import io.trireme.node.proxy.ServicePlan.HealthCheck;
 
 import org.junit.jupiter.api.Test;
 
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 final class ServicePlanTest {
-    private static final LocalNode NODE = new LocalNode("here", "east", List.of());
+    private static final LocalNode NODE =
+            new LocalNode("here", "east", List.of(), List.of(InetAddress.ofLiteral("192.0.2.1")));
 
     private final Service web = service("web", "10.96.0.5");
     private final Service balanced = loadBalancer("web", "10.96.0.5", 30000, "203.0.113.1");
@@ -147,6 +149,12 @@ final class ServicePlanTest {
 
         balanced.getSpec().setLoadBalancerSourceRanges(List.of("10.3.0.0/16"));
         assertEquals(List.of("[10.3.0.0/16]"), sourceRanges(plan(balanced)));
+    }
+
+    @Test
+    void nodeInASourceRangeMayAlsoConnectFromTheLoadBalancersAddress() {
+        balanced.getSpec().setLoadBalancerSourceRanges(List.of("192.0.2.0/24"));
+        assertEquals(List.of("[192.0.2.0/24, 203.0.113.1/32]"), sourceRanges(plan(balanced)));
     }
 
     private static List<String> sourceRanges(ServicePlan plan) {

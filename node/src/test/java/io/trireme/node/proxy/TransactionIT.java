@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 @Tag("root")
 final class TransactionIT {
-    private static final LocalNode NODE = new LocalNode("here", "", List.of());
+    private static final LocalNode NODE = new LocalNode("here", "", List.of(), List.of());
 
     @ParameterizedTest
     @EnumSource
