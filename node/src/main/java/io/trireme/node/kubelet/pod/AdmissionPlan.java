@@ -121,8 +121,8 @@ public record AdmissionPlan(Node node, Amounts allocatable, List<Pod> others) {
         return ContainerStatuses.find(status, container.name())
                 .filter(given ->
                         container.isLongRunning()
-                                || (given.getState() != null
-                                        && given.getState().getRunning() != null))
+                                || given.getState() == null
+                                || given.getState().getTerminated() == null)
                 .map(ContainerStatus::getResources);
     }
 

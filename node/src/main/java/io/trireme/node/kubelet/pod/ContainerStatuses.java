@@ -75,13 +75,28 @@ public final class ContainerStatuses {
         status.setLastState(new ContainerState());
         List<ContainerInstance> runs = situation.runs(container);
         status.setVolumeMounts(volumeMounts(container, runs));
-        if (runs.isEmpty()) {
+        if (runs.isEmpty()
+                && container.role() == PodContainer.Role.INIT
+                && situation.isPassed(container)) {
+            status.setState(completedAndRemoved());
+            status.setReady(true);
+        } else if (runs.isEmpty()) {
             status.setState(beforeFirstRun(container));
         } else {
             describeRuns(status, container, runs);
         }
         describeResources(status, container, runs);
         return status;
+    }
+
+    /** A static pod has no stored status that would remember the exit. */
+    private static ContainerState completedAndRemoved() {
+        var state = new ContainerState();
+        state.setTerminated(new ContainerStateTerminated());
+        state.getTerminated().setExitCode(0);
+        state.getTerminated().setReason("Completed");
+        state.getTerminated().setMessage("The container was removed after the pod was initialized");
+        return state;
     }
 
     private ContainerState beforeFirstRun(PodContainer container) {
@@ -131,7 +146,8 @@ public final class ContainerStatuses {
         } else {
             status.setState(terminated(latest));
             status.setReady(
-                    container.role() == PodContainer.Role.INIT && observed.getExitCode() == 0);
+                    container.role() == PodContainer.Role.INIT
+                            && situation.exitCode(container, latest) == 0);
         }
     }
 
@@ -196,12 +212,12 @@ public final class ContainerStatuses {
         }
         var allocated = ResourceLimits.requirements(container.spec());
         status.setAllocatedResources(allocated.getRequests());
-        if (runs.isEmpty()) {
-            return;
-        }
+        // Before the first run too: by this field a later resize is noticed, and must fit the node.
         boolean applied =
-                ResourceLimits.changedResources(situation.pod(), container, runs.getFirst())
-                        .isEmpty();
+                runs.isEmpty()
+                        || ResourceLimits.changedResources(
+                                        situation.pod(), container, runs.getFirst())
+                                .isEmpty();
         status.setResources(
                 find(previous, container.name())
                         .map(ContainerStatus::getResources)

@@ -179,10 +179,9 @@ public final class PodPlan {
 
     /** Returns whether the pod is initialized in this sandbox. */
     private boolean startInitContainers(SandboxInstance sandbox) {
-        List<PodContainer> containers = situation.containers();
-        for (int i = 0; i < containers.size() && containers.get(i).isInitOrSidecar(); i++) {
-            PodContainer container = containers.get(i);
-            boolean passed = anyExistsIn(sandbox, containers.subList(i + 1, containers.size()));
+        for (var container :
+                situation.containers().stream().filter(PodContainer::isInitOrSidecar).toList()) {
+            boolean passed = situation.isPassed(container);
             if (container.role() == PodContainer.Role.SIDECAR) {
                 startIfDue(container, sandbox, false);
                 if (!passed && !hasStarted(container)) {
@@ -196,21 +195,13 @@ public final class PodPlan {
         return true;
     }
 
-    private boolean anyExistsIn(SandboxInstance sandbox, List<PodContainer> containers) {
-        return containers.stream()
-                .filter(container -> container.role() != PodContainer.Role.EPHEMERAL)
-                .flatMap(container ->
-                        runtime.instances(container.name()).stream()
-                                .filter(instance -> !situation.isSuperseded(container, instance)))
-                .anyMatch(instance -> instance.sandboxId().equals(sandbox.id()));
-    }
-
     /** Init containers run again in a new sandbox, unless the pod must never run anything twice. */
     private boolean hasSucceededFor(SandboxInstance sandbox, PodContainer init) {
         boolean once = situation.restartPolicy().equals("Never");
         return situation
                 .findExit(init)
-                .filter(exit -> exit.status().getExitCode() == 0 && !situation.restarts(init, exit))
+                .filter(exit ->
+                        situation.exitCode(init, exit) == 0 && !situation.restarts(init, exit))
                 .filter(exit -> once || exit.sandboxId().equals(sandbox.id()))
                 .isPresent();
     }

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 public record PodSituation(
         Pod pod, List<PodContainer> containers, RuntimePod runtime, PodProgress progress) {
 
+    private static final int SIGKILL_EXIT = 137;
+
     public PodSituation(Pod pod, RuntimePod runtime, PodProgress progress) {
         this(pod, PodContainer.of(pod), runtime, progress);
     }
@@ -63,7 +65,37 @@ public record PodSituation(
     boolean restarts(PodContainer container, ContainerInstance exit) {
         return progress.mustRestart().contains(exit.id())
                 || isSuperseded(container, exit)
-                || container.restartsAfter(exit.status().getExitCode(), restartPolicy());
+                || container.restartsAfter(exitCode(container, exit), restartPolicy());
+    }
+
+    /**
+     * The exit code that decides what follows. An init container fails if the OOM killer ended any
+     * of its processes: on cgroup v1 a script survives that, and can exit with its work half done.
+     */
+    int exitCode(PodContainer container, ContainerInstance exit) {
+        boolean incomplete =
+                container.role() == PodContainer.Role.INIT
+                        && exit.status().getExitCode() == 0
+                        && exit.status().getReason().equals("OOMKilled")
+                        && !isPassedIn(exit.sandboxId(), container);
+        return incomplete ? SIGKILL_EXIT : exit.status().getExitCode();
+    }
+
+    /** Whether a container that comes after this one has been created in the latest sandbox. */
+    boolean isPassed(PodContainer init) {
+        return !runtime.sandboxes().isEmpty()
+                && isPassedIn(runtime.sandboxes().getFirst().id(), init);
+    }
+
+    private boolean isPassedIn(String sandboxId, PodContainer init) {
+        return containers.stream()
+                .dropWhile(container -> !container.name().equals(init.name()))
+                .skip(1)
+                .filter(later -> later.role() != PodContainer.Role.EPHEMERAL)
+                .flatMap(later ->
+                        runtime.instances(later.name()).stream()
+                                .filter(instance -> !isSuperseded(later, instance)))
+                .anyMatch(instance -> instance.sandboxId().equals(sandboxId));
     }
 
     /** The number of times that all containers were restarted together. */
@@ -99,8 +131,10 @@ public record PodSituation(
     /** Whether an init container has failed for good, or all app containers have ended for good. */
     private boolean hasCompleted() {
         return withRole(PodContainer.Role.INIT)
-                        .flatMap(init -> findFinalExit(init).stream())
-                        .anyMatch(exit -> exit.status().getExitCode() != 0)
+                        .anyMatch(init ->
+                                findFinalExit(init)
+                                        .filter(exit -> exitCode(init, exit) != 0)
+                                        .isPresent())
                 || withRole(PodContainer.Role.APP).allMatch(app -> findFinalExit(app).isPresent());
     }
 

@@ -158,7 +158,7 @@ public record PodStatusPlan(List<String> nodeAddresses, String runtimeName) {
         }
         return situation
                 .findSandbox()
-                .map(SandboxInstance::addresses)
+                .map(SandboxInstance::podIps)
                 .orElseGet(() ->
                         situation.terminating()
                                 ? previous.getPodIPs().stream().map(PodIP::getIp).toList()

@@ -37,6 +37,13 @@ public record RuntimePod(List<SandboxInstance> sandboxes, List<ContainerInstance
         return containers.stream().filter(ContainerInstance::alive).toList();
     }
 
+    /** Orders each sandbox's addresses so that the first is the pod's {@code podIP}. */
+    public RuntimePod withPrimaryAddressFirst(PodStatus reported, String nodeAddress) {
+        return new RuntimePod(
+                sandboxes.stream().map(one -> one.withPrimaryFirst(reported, nodeAddress)).toList(),
+                containers);
+    }
+
     /**
      * Adds the runs that a status reports but the runtime has lost, as exited. Otherwise a wiped
      * runtime would reset restart counts and run a completed container again.

@@ -1,5 +1,7 @@
 package io.trireme.node.kubelet.worker;
 
+import static java.util.Objects.requireNonNullElseGet;
+
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -37,6 +39,12 @@ final class PodAdmission {
      * the admission yet. Guarded by this.
      */
     private final Map<String, Long> admitted = new HashMap<>();
+
+    /**
+     * By uid, the pods that were resized, with their present size. Their status in the API shows it
+     * only later. Guarded by this.
+     */
+    private final Map<String, Pod> resized = new HashMap<>();
 
     /**
      * @param running the API's pods and the static ones, without mirror pods
@@ -83,16 +91,28 @@ final class PodAdmission {
         return admitOrPreempt(pod, context.client().resource(Node.class).require(key()));
     }
 
-    /** The reason why a pod cannot have the other resources that its spec now asks for. */
-    synchronized Optional<Problem> findResizeObstacle(Pod pod, PodStatus status) {
-        return node.informer()
-                .find(key())
-                .filter(_ -> AdmissionPlan.isResized(pod, status))
-                .flatMap(current -> plan(pod, current).findResizeObstacle(pod));
+    /**
+     * Reserves the other resources that a pod's spec now asks for, or returns why they do not fit.
+     */
+    synchronized Optional<Problem> admitResize(Pod pod, PodStatus status) {
+        String uid = pod.getMetadata().getUid();
+        boolean changed = AdmissionPlan.isResized(pod, status);
+        Optional<Problem> obstacle =
+                node.informer()
+                        .find(key())
+                        .filter(_ -> changed)
+                        .flatMap(current -> plan(pod, current).findResizeObstacle(pod));
+        if (obstacle.isPresent()) {
+            resized.computeIfPresent(uid, (_, _) -> AdmissionPlan.asAllocated(pod, status));
+        } else if (changed || resized.containsKey(uid)) {
+            resized.put(uid, pod);
+        }
+        return obstacle;
     }
 
     synchronized void release(String podUid) {
         admitted.remove(podUid);
+        resized.remove(podUid);
     }
 
     private synchronized void reserve(Pod pod) {
@@ -152,7 +172,10 @@ final class PodAdmission {
                         .filter(other ->
                                 other.getStatus().getStartTime() != null
                                         || admitted.containsKey(other.getMetadata().getUid()))
-                        .map(other -> AdmissionPlan.asAllocated(other, other.getStatus()))
+                        .map(other ->
+                                requireNonNullElseGet(
+                                        resized.get(other.getMetadata().getUid()),
+                                        () -> AdmissionPlan.asAllocated(other, other.getStatus())))
                         .toList();
         // The Node's status adds the extended resources that others advertise.
         Amounts advertised =

@@ -225,7 +225,10 @@ final class PodWorker {
             return false;
         }
         RuntimePod runtime =
-                stale.mark(pod, oomKills.mark(observer.observe())).withLostContainers(status);
+                stale.mark(pod, oomKills.mark(observer.observe()))
+                        .withLostContainers(status)
+                        .withPrimaryAddressFirst(
+                                status, parts.context().nodeAddressTexts().getFirst());
         if (RestoredVersion.isOn(pod)
                 && !gone
                 && !admitted
@@ -239,7 +242,10 @@ final class PodWorker {
         if (PodStates.active(pod) && failure.isEmpty()) {
             failure = admit(pod, runtime).or(this::findPassedDeadline);
             failure.ifPresent(why -> parts.events().warning(desired, why.reason(), why.message()));
-            resizePending = parts.admission().findResizeObstacle(pod, status);
+            resizePending = parts.admission().admitResize(pod, status);
+        } else {
+            // A pod that is ending gets no more resources, whatever its spec asks for.
+            pod = AdmissionPlan.asAllocated(pod, status);
         }
         reportResize(resizePending);
         if (resizePending.isPresent()) {

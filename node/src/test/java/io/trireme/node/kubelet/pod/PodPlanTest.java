@@ -359,4 +359,17 @@ class PodPlanTest {
         assertEquals("start debug0", scene.sandbox(true).running("init").plan());
         assertEquals("", scene.exited("debug", 1).plan());
     }
+
+    @ParameterizedTest
+    @CsvSource({"Always,start x1", "OnFailure,start x1", "Never,stop s0"})
+    void initContainerThatLostAProcessToTheOomKillerHasFailed(String policy, String plan) {
+        var scene =
+                new Scene(
+                                "{'restartPolicy':'%s','initContainers':[{'name':'x'}],'containers':[{'name':'a'}]}"
+                                        .formatted(policy))
+                        .sandbox(true)
+                        .add("x", Duration.ZERO, status -> status.setReason("OOMKilled"));
+        assertEquals(plan, scene.plan());
+        assertEquals("", scene.running("a").plan());
+    }
 }

@@ -1,6 +1,7 @@
 package io.trireme.node.kubelet.pod;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -174,5 +175,26 @@ class PodStatusPlanTest {
         assertEquals(
                 "{cpu=1, ephemeral-storage=2M, memory=1Gi}",
                 scene.status().getAllocatedResources().toString());
+    }
+
+    @Test
+    void podReportsOneAddressOfEachFamily() {
+        var scene = new Scene(PLAIN);
+        scene.sandboxes.add(
+                new SandboxInstance(
+                        "s0", 0, true, List.of("10.0.0.1", "10.0.0.2", "fd00::1", "fd00::2")));
+        assertEquals(
+                List.of(new PodIP("10.0.0.1"), new PodIP("fd00::1")), scene.status().getPodIPs());
+    }
+
+    @Test
+    void removedInitContainerOfAnInitializedPodHasCompleted() {
+        var scene =
+                new Scene("{'initContainers':[{'name':'x'}],'containers':[{'name':'a'}]}")
+                        .sandbox(true)
+                        .running("a");
+        ContainerStatus init = scene.status().getInitContainerStatuses().getFirst();
+        assertEquals("Completed", init.getState().getTerminated().getReason());
+        assertTrue(init.getReady());
     }
 }

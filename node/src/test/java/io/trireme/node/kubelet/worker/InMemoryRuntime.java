@@ -27,6 +27,8 @@ final class InMemoryRuntime {
     final List<Cri.ContainerConfig> created = new CopyOnWriteArrayList<>();
 
     volatile boolean sandboxesFail;
+
+    /** Several are separated by commas. */
     volatile String nextAddress = "10.244.0.5";
 
     private final Map<String, Cri.PodSandbox.Builder> sandboxes = new TreeMap<>();
@@ -123,13 +125,14 @@ final class InMemoryRuntime {
                             .filter(one -> matches(one.getLabelsMap(), first))
                             .map(this::listed)
                             .toList();
-            case "findSandbox" ->
-                    Optional.of(
-                            Cri.PodSandboxStatus.newBuilder()
-                                    .setNetwork(
-                                            Cri.PodSandboxNetworkStatus.newBuilder()
-                                                    .setIp(addresses.get(id)))
-                                    .build());
+            case "findSandbox" -> {
+                var all = List.of(addresses.get(id).split(",", -1));
+                var network = Cri.PodSandboxNetworkStatus.newBuilder().setIp(all.getFirst());
+                all.stream()
+                        .skip(1)
+                        .forEach(ip -> network.addAdditionalIps(Cri.PodIP.newBuilder().setIp(ip)));
+                yield Optional.of(Cri.PodSandboxStatus.newBuilder().setNetwork(network).build());
+            }
             case "findContainer" ->
                     Optional.ofNullable(containers.get(id)).map(Cri.ContainerStatus.Builder::build);
             case "runSandbox" -> runSandbox((Cri.PodSandboxConfig) first);

@@ -25,6 +25,7 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.lease.FenceDeclaration;
+import io.trireme.node.AgentWatch;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.CloudConfig;
 import io.trireme.node.kubelet.KubeletConfig;
@@ -58,6 +59,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -365,6 +368,90 @@ final class PodWorkersTest {
         awaitPod(
                 "OnFailure",
                 pod -> PodStates.ready(pod) && "10.244.7.2".equals(pod.getStatus().getPodIP()));
+    }
+
+    @Test
+    void primaryAddressHasTheNodesFamilyUnlessThePodReportedAnother() throws Exception {
+        runtime.nextAddress = "fd00::5,10.244.0.5";
+        start();
+        create("web", "Burstable");
+        Pod pod = awaitPod("web", PodStates::ready);
+        assertEquals("10.244.0.5", pod.getStatus().getPodIP());
+
+        stopKubelet();
+        pod.getStatus().setPodIP("fd00::5");
+        pod.getStatus().setPodIPs(pod.getStatus().getPodIPs().reversed());
+        pod.getStatus().setHostIP(null);
+        var _ = node.client.resource(Pod.class).updateStatus(pod);
+        node.context.metrics().removeMatching((_, _) -> true);
+        await().until(() ->
+                node.context.informer(AgentWatch.OWN_PODS).list().getFirst().getStatus().getHostIP()
+                        == null);
+        start();
+
+        assertEquals(
+                "fd00::5",
+                awaitPod("web", one -> one.getStatus().getHostIP() != null).getStatus().getPodIP());
+    }
+
+    private void resize(String name, String cpu) throws InterruptedException {
+        var _ =
+                node.client
+                        .resource(Pod.class)
+                        .patch(
+                                new ObjectKey("ns", name),
+                                PatchType.MERGE,
+                                FakeNode.parse(
+                                        JsonNode.class,
+                                        "{`spec`:{`containers`:[{`name`:`a`,`image`:`app:1`,`resources`:{`requests`:{`cpu`:`%s`}}}]}}"
+                                                .formatted(cpu)));
+    }
+
+    private static boolean isDeferred(Pod pod) {
+        return PodStates.condition(pod, "PodResizePending")
+                .filter(condition -> "Deferred".equals(condition.getReason()))
+                .isPresent();
+    }
+
+    @Test
+    void resizeBeforeAContainersFirstStartMustFitTheNode() throws Exception {
+        machineCapacity.put("cpu", new Quantity("3"));
+        start();
+        create("first", "Burstable");
+        awaitPod("first", PodStates::ready);
+        runtime.sandboxesFail = true;
+        create("second", "Burstable");
+        awaitPod("second", pod -> pod.getStatus().getStartTime() != null);
+
+        resize("second", "2");
+
+        awaitPod("second", PodWorkersTest::isDeferred);
+    }
+
+    @Test
+    void acceptedResizeCountsBeforeTheApiShowsIt() throws Exception {
+        machineCapacity.put("cpu", new Quantity("4"));
+        start();
+        for (String name : List.of("first", "second")) {
+            create(name, "Burstable");
+            awaitPod(name, PodStates::ready);
+        }
+        node.server.intercept(call -> {
+            if (call.pathAndQuery().contains("/pods/first/status")) {
+                throw new ApiClientException(ApiStatus.tooManyRequests("busy"));
+            }
+        });
+        resize("first", "2");
+        await().until(() ->
+                workers.findPod(new ObjectKey("ns", "first"))
+                        .orElseThrow()
+                        .getStatus()
+                        .getAllocatedResources()
+                        .equals(Map.of("cpu", new Quantity("2"))));
+
+        resize("second", "2");
+
+        awaitPod("second", PodWorkersTest::isDeferred);
     }
 
     @Test
