@@ -22,6 +22,7 @@ final class CsiMounter implements Mounter {
     private final CsiVolumes volumes;
     private final Attachments attachments;
     private final CsiCredentials credentials;
+    private final Optional<NodeExpansion> expansion;
 
     // Set by mount().
     private CSIDriverSpec driver;
@@ -34,6 +35,7 @@ final class CsiMounter implements Mounter {
         this.volumes = volumes;
         this.attachments = attachments;
         this.credentials = new CsiCredentials(use);
+        this.expansion = source.bound().map(bound -> new NodeExpansion(use, bound));
     }
 
     @Override
@@ -71,8 +73,8 @@ final class CsiMounter implements Mounter {
 
     @Override
     public void refresh() throws IOException, InterruptedException {
-        if (source.bound().isPresent() && !isReadOnly()) {
-            expandIfDue(source.bound().get());
+        if (expansion.isPresent() && !isReadOnly()) {
+            expandIfDue(expansion.get());
         }
         if (Boolean.TRUE.equals(driver.getRequiresRepublish())) {
             volumes.locked(source.id(), () -> publish(plugin()));
@@ -157,29 +159,25 @@ final class CsiMounter implements Mounter {
         var _ = plugin.call(node -> node.nodePublishVolume(request.build()));
     }
 
-    private void expandIfDue(BoundClaim bound) throws IOException, InterruptedException {
+    private void expandIfDue(NodeExpansion expansion) throws IOException, InterruptedException {
         CsiPlugin plugin = plugin();
         if (!plugin.supports(RPC.Type.EXPAND_VOLUME)) {
             return;
         }
-        new NodeExpansion(use, bound)
-                .runIfDue(bytes -> {
-                    var request =
-                            Csi.NodeExpandVolumeRequest.newBuilder()
-                                    .setVolumeId(record.handle())
-                                    .setVolumePath(targetPath(plugin))
-                                    .setStagingTargetPath(stagingPath(plugin))
-                                    .setCapacityRange(
-                                            Csi.CapacityRange.newBuilder().setRequiredBytes(bytes))
-                                    .setVolumeCapability(
-                                            source.capability(plugin, Optional.empty()))
-                                    .putAllSecrets(
-                                            credentials.secrets(
-                                                    source.spec().getNodeExpandSecretRef()));
-                    volumes.locked(
-                            source.id(),
-                            () -> plugin.call(node -> node.nodeExpandVolume(request.build())));
-                });
+        expansion.runIfDue(bytes -> {
+            var request =
+                    Csi.NodeExpandVolumeRequest.newBuilder()
+                            .setVolumeId(record.handle())
+                            .setVolumePath(targetPath(plugin))
+                            .setStagingTargetPath(stagingPath(plugin))
+                            .setCapacityRange(
+                                    Csi.CapacityRange.newBuilder().setRequiredBytes(bytes))
+                            .setVolumeCapability(source.capability(plugin, Optional.empty()))
+                            .putAllSecrets(
+                                    credentials.secrets(source.spec().getNodeExpandSecretRef()));
+            volumes.locked(
+                    source.id(), () -> plugin.call(node -> node.nodeExpandVolume(request.build())));
+        });
     }
 
     @Override

@@ -6,9 +6,9 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaimCondition;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimStatus;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.grpc.Status;
+import io.trireme.api.pod.Amounts;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ObjectKey;
-import io.trireme.client.events.EventRecorder;
 import io.trireme.node.kubelet.plugin.PluginException;
 
 import java.io.IOException;
@@ -17,10 +17,12 @@ import java.util.Set;
 
 /**
  * The node's part of a volume expansion. The external resizer grows the PersistentVolume and marks
- * the claim {@code NodeResizePending}; the node grows the file system and finishes the claim.
+ * the claim {@code NodeResizePending}; the node grows the file system and finishes the claim. Only
+ * the first node of a ReadWriteMany volume sees that mark, and the others follow the capacity.
  */
-record NodeExpansion(PodVolume use, BoundClaim bound) {
+final class NodeExpansion {
     private static final String STORAGE = "storage";
+    private static final String NOT_REQUIRED = "volume.kubernetes.io/node-expansion-not-required";
     private static final String PENDING_CONDITION = "FileSystemResizePending";
     private static final String ERROR_CONDITION = "NodeResizeError";
     private static final Set<String> CONDITIONS =
@@ -34,41 +36,94 @@ record NodeExpansion(PodVolume use, BoundClaim bound) {
         void expandTo(long bytes) throws IOException, InterruptedException;
     }
 
+    private final PodVolume use;
+    private final BoundClaim bound;
+
+    /** The size that this node has mounted or expanded to. */
+    private long knownBytes;
+
+    NodeExpansion(PodVolume use, BoundClaim bound) {
+        this.use = use;
+        this.bound = bound;
+        this.knownBytes = capacityBytes(bound.claim());
+    }
+
     void runIfDue(Expander expander) throws IOException, InterruptedException {
-        ApiClient client = use.context().client();
-        EventRecorder events = use.context().events();
-        var claims = client.resource(PersistentVolumeClaim.class);
-        PersistentVolumeClaim claim = claims.require(ObjectKey.of(bound.claim()));
-        if (!claim.getMetadata().getUid().equals(bound.claim().getMetadata().getUid())
-                || !isDue(claim.getStatus())) {
+        PersistentVolumeClaim claim =
+                use.context()
+                        .client()
+                        .resource(PersistentVolumeClaim.class)
+                        .require(ObjectKey.of(bound.claim()));
+        if (!claim.getMetadata().getUid().equals(bound.claim().getMetadata().getUid())) {
             return;
         }
+        if (isDue(claim.getStatus())) {
+            finishClaim(claim, expander);
+        } else if (capacityBytes(claim) > knownBytes
+                && claim.getSpec().getAccessModes().contains("ReadWriteMany")
+                && !claim.getMetadata().getAnnotations().containsKey(NOT_REQUIRED)) {
+            followClaim(claim, expander);
+        }
+    }
+
+    /** Leaves the claim alone, since another node has finished it. */
+    private void followClaim(PersistentVolumeClaim claim, Expander expander)
+            throws IOException, InterruptedException {
+        try {
+            expander.expandTo(capacityBytes(claim));
+            reportSuccess(claim);
+        } catch (PluginException e) {
+            reportFailure(claim, e);
+            if (!INFEASIBLE.contains(e.code())) {
+                return;
+            }
+        }
+        knownBytes = capacityBytes(claim);
+    }
+
+    private void finishClaim(PersistentVolumeClaim pending, Expander expander)
+            throws IOException, InterruptedException {
+        ApiClient client = use.context().client();
+        var claims = client.resource(PersistentVolumeClaim.class);
         Quantity size =
                 client.resource(PersistentVolume.class)
                         .require("", bound.volumeName())
                         .getSpec()
                         .getCapacity()
                         .get(STORAGE);
-        claim.getStatus().getAllocatedResourceStatuses().put(STORAGE, "NodeResizeInProgress");
-        claim = claims.updateStatus(claim);
+        pending.getStatus().getAllocatedResourceStatuses().put(STORAGE, "NodeResizeInProgress");
+        PersistentVolumeClaim claim = claims.updateStatus(pending);
         PersistentVolumeClaimStatus status = claim.getStatus();
         try {
             expander.expandTo(size.getNumericalAmount().longValue());
         } catch (PluginException e) {
             markFailed(status, e);
             var _ = claims.updateStatus(claim);
-            String message = message("failed") + " : " + e.getMessage();
-            events.warning(use.pod(), "FileSystemResizeFailed", message);
-            events.warning(claim, "FileSystemResizeFailed", message);
+            reportFailure(claim, e);
             return;
         }
         status.getCapacity().put(STORAGE, size);
+        knownBytes = capacityBytes(claim);
         status.getAllocatedResourceStatuses().remove(STORAGE);
         status.getConditions().removeIf(condition -> CONDITIONS.contains(condition.getType()));
         var _ = claims.updateStatus(claim);
+        reportSuccess(claim);
+    }
+
+    private static long capacityBytes(PersistentVolumeClaim claim) {
+        return Amounts.of(claim.getStatus().getCapacity()).amount(STORAGE);
+    }
+
+    private void reportSuccess(PersistentVolumeClaim claim) {
         String message = message("succeeded") + " " + use.context().nodeName();
-        events.normal(use.pod(), "FileSystemResizeSuccessful", message);
-        events.normal(claim, "FileSystemResizeSuccessful", message);
+        use.context().events().normal(use.pod(), "FileSystemResizeSuccessful", message);
+        use.context().events().normal(claim, "FileSystemResizeSuccessful", message);
+    }
+
+    private void reportFailure(PersistentVolumeClaim claim, PluginException failure) {
+        String message = message("failed") + " : " + failure.getMessage();
+        use.context().events().warning(use.pod(), "FileSystemResizeFailed", message);
+        use.context().events().warning(claim, "FileSystemResizeFailed", message);
     }
 
     /** Resizers from before Kubernetes 1.32 set only the condition. */

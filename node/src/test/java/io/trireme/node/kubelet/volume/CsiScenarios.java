@@ -299,6 +299,48 @@ final class CsiScenarios implements AutoCloseable {
         assertEquals(List.of(), node.mounts());
     }
 
+    public void sharedVolumeIsExpandedHereAfterAnotherNodeFinishedTheClaim() throws Exception {
+        var driver = start("d.io", "`attachRequired`:false");
+        var claims = node.api.client.resource(PersistentVolumeClaim.class);
+        for (String name : List.of("exempt", "single", "shared")) {
+            bind(name, "d.io");
+            var key = new ObjectKey("ns", name);
+            String mode = name.equals("single") ? "ReadWriteOnce" : "ReadWriteMany";
+            var annotations =
+                    name.equals("exempt")
+                            ? Map.of("volume.kubernetes.io/node-expansion-not-required", "true")
+                            : Map.of();
+            claims.patch(
+                    key,
+                    PatchType.MERGE,
+                    Map.of(
+                            "metadata", Map.of("annotations", annotations),
+                            "spec", Map.of("accessModes", List.of(mode))));
+            node.awaitSetUp(pod(name, name, "`containers`:[{`name`:`c`}]"));
+
+            claims.patchStatus(
+                    key,
+                    PatchType.MERGE,
+                    Map.of("status", Map.of("capacity", Map.of("storage", "2Gi"))));
+        }
+
+        node.awaitEvent("FileSystemResizeSuccessful");
+        // Each refresh ends with a measurement.
+        int measured = driver.measurements.get();
+        eventually(() -> assertTrue(driver.measurements.get() > measured + 6));
+        assertEquals(
+                List.of("shared " + (2L << 30)),
+                driver.requests(Csi.NodeExpandVolumeRequest.class).stream()
+                        .map(call ->
+                                call.getVolumeId()
+                                        + " "
+                                        + call.getCapacityRange().getRequiredBytes())
+                        .toList());
+        for (String name : List.of("exempt", "single", "shared")) {
+            node.volumes.tearDown(name);
+        }
+    }
+
     private void requestExpansion() throws InterruptedException {
         var status = Map.of("allocatedResourceStatuses", Map.of("storage", "NodeResizePending"));
         node.api

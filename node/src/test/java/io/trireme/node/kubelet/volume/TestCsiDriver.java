@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A CSI driver and its registrar on one Unix socket. A volume is a directory, bind-mounted. */
 final class TestCsiDriver extends NodeGrpc.NodeImplBase implements AutoCloseable {
@@ -32,6 +33,7 @@ final class TestCsiDriver extends NodeGrpc.NodeImplBase implements AutoCloseable
     final List<Object> requests = new CopyOnWriteArrayList<>();
 
     final List<PluginRegistration.RegistrationStatus> notifications = new CopyOnWriteArrayList<>();
+    final AtomicInteger measurements = new AtomicInteger();
 
     /** The types of request that are never answered. */
     final Set<Class<?>> hanging = ConcurrentHashMap.newKeySet();
@@ -193,6 +195,7 @@ final class TestCsiDriver extends NodeGrpc.NodeImplBase implements AutoCloseable
     public void nodeGetVolumeStats(
             Csi.NodeGetVolumeStatsRequest request,
             StreamObserver<Csi.NodeGetVolumeStatsResponse> observer) {
+        measurements.incrementAndGet();
         var bytes =
                 Csi.VolumeUsage.newBuilder()
                         .setUnit(Csi.VolumeUsage.Unit.BYTES)
