@@ -1,14 +1,20 @@
 package io.trireme.apiserver;
 
+import java.util.List;
+
 /** The value of a header {@code Warning}: RFC 7234 §5.5, with the code that Kubernetes uses. */
 public final class WarningHeader {
     public static final String NAME = "Warning";
 
     private WarningHeader() {}
 
-    /** A reply with a warning before those that it has. */
-    public static ApiReply addTo(ApiReply reply, String text) {
-        var headers = HttpHeaders.builder().add(NAME, value(text));
+    /** A reply with warnings before those that it has. */
+    public static ApiReply addTo(ApiReply reply, List<String> texts) {
+        if (texts.isEmpty()) {
+            return reply;
+        }
+        var headers = HttpHeaders.builder();
+        texts.forEach(text -> headers.add(NAME, value(text)));
         reply.headers().forEach(headers::add);
         return switch (reply) {
             case ApiReply.Full(int status, _, byte[] body) ->

@@ -15,6 +15,7 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /** The configured JWT authenticators, token webhook and anonymous access. Any thread may call. */
@@ -29,7 +30,12 @@ public final class ExternalAuthentication implements AutoCloseable {
     private final LabelledMetrics.Counter reloads;
     private final Thread thread =
             Thread.ofVirtual().name("authentication-config").unstarted(this::run);
+    private final LongSupplier nanoTime;
+
     private volatile JwtAuthenticators jwt;
+
+    /** When to reload an unchanged file again, because a new issuer did not respond. */
+    private OptionalLong retryNanos = OptionalLong.empty();
 
     /** The file's content at the last poll, valid or not; empty if it was unreadable. */
     private byte[] content = new byte[0];
@@ -47,6 +53,7 @@ public final class ExternalAuthentication implements AutoCloseable {
             InstantSource clock,
             LongSupplier nanoTime) {
         this.file = config.file();
+        this.nanoTime = nanoTime;
         this.ownIssuers = List.copyOf(ownIssuers);
         this.webhook = config.webhook().map(one -> webhook(one, nanoTime));
         var initial = file.map(this::readInitial).orElse(AuthenticationFile.EMPTY);
@@ -145,12 +152,14 @@ public final class ExternalAuthentication implements AutoCloseable {
     }
 
     /** Applies a changed file, and refreshes the keys that are due. One thread calls it. */
-    void poll() {
+    void poll() throws InterruptedException {
         byte[] before = content;
         try {
             content = new byte[0];
             content = Files.readAllBytes(file.orElseThrow());
-            if (!Arrays.equals(before, content)) {
+            boolean retry =
+                    retryNanos.isPresent() && nanoTime.getAsLong() - retryNanos.getAsLong() >= 0;
+            if (retry || !Arrays.equals(before, content)) {
                 reload();
             }
         } catch (IOException | RuntimeException e) {
@@ -168,17 +177,33 @@ public final class ExternalAuthentication implements AutoCloseable {
         jwt.refreshKeysIfDue();
     }
 
-    private void reload() {
+    private void reload() throws InterruptedException {
+        retryNanos = OptionalLong.empty();
         var changed = AuthenticationFile.parse(content, ownIssuers);
         if (!changed.anonymous().equals(anonymous)) {
             throw new IllegalArgumentException(
                     "anonymous: Forbidden: changed from initial configuration file");
+        }
+        for (var issuer : jwt.newIssuers(changed.jwt())) {
+            requireResponse(issuer);
         }
         jwt = jwt.replaceWith(changed.jwt());
         reloads.increment("success");
         LOG.atInfo()
                 .addKeyValue("issuers", changed.jwt().size())
                 .log("reloaded the authentication configuration");
+    }
+
+    /** A typo in an issuer's address or CA must not lock out the users of the working issuer. */
+    private void requireResponse(Issuer issuer) throws InterruptedException {
+        try {
+            var _ = new IssuerClient(issuer).fetchKeys();
+        } catch (IOException e) {
+            retryNanos =
+                    OptionalLong.of(nanoTime.getAsLong() + IssuerKeys.RETRY_INTERVAL.toNanos());
+            throw new IllegalArgumentException(
+                    "cannot fetch the keys of " + issuer.url() + ": " + e.getMessage(), e);
+        }
     }
 
     @Override

@@ -30,6 +30,15 @@ final class JwtAuthenticators {
         this.accepted = TokenCache.create(nanoTime);
     }
 
+    /** The issuers of another configuration that this one lacks, or reaches in another way. */
+    List<Issuer> newIssuers(List<AuthenticationFile.Jwt> configs) {
+        var known = byIssuer.values().stream().map(one -> one.config.issuer()).toList();
+        return configs.stream()
+                .map(AuthenticationFile.Jwt::issuer)
+                .filter(issuer -> !known.contains(issuer))
+                .toList();
+    }
+
     /** The successor of this set. It keeps the keys of issuers that are reached as before. */
     JwtAuthenticators replaceWith(List<AuthenticationFile.Jwt> configs) {
         var next = new JwtAuthenticators(clock, nanoTime);

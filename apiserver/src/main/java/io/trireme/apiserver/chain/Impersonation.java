@@ -49,8 +49,7 @@ final class Impersonation {
                             ? "impersonate-on:user-info:"
                             : "impersonate-on:serviceaccount:";
             throw new ApiStatusException(
-                    Authorization.refusal(
-                            Attributes.of(info, user).withVerb(mode + info.verb()), ""));
+                    Attributes.of(info, user).withVerb(mode + info.verb()).forbidden(""));
         }
         return Optional.of(asked.user());
     }

@@ -36,16 +36,8 @@ public final class StatusReplies implements FailureReplies {
                     case Throwable unexpected -> unexpected(unexpected, request);
                 };
         return failure instanceof ApiStatusException refused
-                ? warned(of(status, request), refused.warnings())
+                ? WarningHeader.addTo(of(status, request), refused.warnings())
                 : of(status, request);
-    }
-
-    private static ApiReply warned(ApiReply reply, List<String> warnings) {
-        var warned = reply;
-        for (String text : warnings) {
-            warned = WarningHeader.addTo(warned, text);
-        }
-        return warned;
     }
 
     @Override

@@ -1,8 +1,12 @@
 package io.trireme.apiserver.rbac;
 
+import io.trireme.api.GroupResource;
+import io.trireme.api.status.ApiStatus;
 import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
+
+import java.util.List;
 
 /**
  * The input of an authorization decision.
@@ -93,5 +97,33 @@ public record Attributes(
                 path,
                 version,
                 selectors);
+    }
+
+    /** The 403 for a request with these attributes. */
+    public ApiStatus forbidden(String reason) {
+        String why = escaped(sentence());
+        return ApiStatus.forbidden(
+                new GroupResource(group, resource),
+                name,
+                reason.isEmpty() ? why : why + ": " + reason,
+                List.of());
+    }
+
+    private String sentence() {
+        String who = "User \"" + user.name() + "\" cannot " + verb;
+        if (!resourceRequest) {
+            return who + " path \"" + path + "\"";
+        }
+        String where =
+                namespace.isEmpty()
+                        ? "at the cluster scope"
+                        : "in the namespace \"" + namespace + "\"";
+        return "%s resource \"%s\" in API group \"%s\" %s"
+                .formatted(who, qualifiedResource(), group, where);
+    }
+
+    /** The sentence carries what the client sent; Kubernetes makes it harmless to browsers. */
+    private static String escaped(String text) {
+        return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
     }
 }

@@ -14,7 +14,6 @@ import io.trireme.apiserver.registry.object.Effects;
 import io.trireme.apiserver.registry.object.Failures;
 import io.trireme.apiserver.registry.object.ObjectView;
 import io.trireme.apiserver.registry.object.Resource;
-import io.trireme.apiserver.registry.object.Warnings;
 import io.trireme.apiserver.registry.read.FieldIndex;
 import io.trireme.apiserver.registry.read.ListOptions;
 import io.trireme.apiserver.registry.read.Renderer;
@@ -97,7 +96,7 @@ final class ComponentStatuses {
                             .orElseThrow(
                                     () -> Failures.plain("Component not found: " + info.name()));
             var tree = renderer.tree(form, status(component), true);
-            return replies.tree(200, form, tree, new Warnings());
+            return replies.tree(200, form, tree);
         }
         var selection = ListOptions.of(request.query(), info, resource, false).selection();
         var objects = new ArrayList<ObjectNode>();
@@ -112,7 +111,7 @@ final class ComponentStatuses {
                 objects.add(status(component));
             }
         }
-        return replies.tree(200, form, renderer.list(form, objects), new Warnings());
+        return replies.tree(200, form, renderer.list(form, objects));
     }
 
     private ObjectNode status(Component component) {

@@ -103,7 +103,7 @@ final class Evictions {
                         : DeleteOptions.NONE;
         var deleteOptions = asked.withDryRun(asked.dryRun() || options.dryRun());
         evict(sent.withOptions(options.withDryRun(deleteOptions.dryRun())), deleteOptions);
-        return replies.tree(201, form, StatusObject.success(201), sent.warnings());
+        return replies.tree(201, form, StatusObject.success(201));
     }
 
     private void evict(WriteContext context, DeleteOptions asked) throws InterruptedException {

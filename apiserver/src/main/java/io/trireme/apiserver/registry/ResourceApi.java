@@ -65,7 +65,6 @@ import io.trireme.store.Store;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -318,18 +317,17 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
     public ApiReply handle(ApiRequest request, RequestInfo info, User user)
             throws InterruptedException {
         var resource = lookup.find(info.groupVersion(), info.resource());
-        var deprecation = deprecation(resource, info);
-        if (deprecation.isEmpty()) {
-            return answer(resource, request, info, user);
-        }
-        usage.deprecatedRequested(info);
+        var warnings = new Warnings();
+        deprecation(resource, info).ifPresent(warnings::add);
         try {
-            return WarningHeader.addTo(answer(resource, request, info, user), deprecation.get());
+            var reply = warnings.collect(() -> answer(resource, request, info, user));
+            return WarningHeader.addTo(reply, warnings.texts());
         } catch (ApiStatusException refused) {
             // Where there is no such verb nothing was used that is deprecated.
-            throw refused.status().code() == METHOD_NOT_ALLOWED
-                    ? refused
-                    : new ApiStatusException(refused.status(), List.of(deprecation.get()));
+            if (warnings.texts().isEmpty() || refused.status().code() == METHOD_NOT_ALLOWED) {
+                throw refused;
+            }
+            throw new ApiStatusException(refused.status(), warnings.texts());
         }
     }
 
@@ -375,7 +373,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
                     : subresourceVerbs.handle(resource, request, info, user);
         } catch (Listing.ExpiredContinue expired) {
             var form = ReplyForm.of(request, resource, false);
-            return replies.tree(410, form, ExpiredStatus.of(expired.token()), new Warnings());
+            return replies.tree(410, form, ExpiredStatus.of(expired.token()));
         }
     }
 

@@ -21,7 +21,6 @@ import io.trireme.apiserver.registry.object.Failures;
 import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
-import io.trireme.apiserver.registry.object.Warnings;
 import io.trireme.apiserver.registry.read.Renderer;
 import io.trireme.apiserver.registry.read.Replies;
 import io.trireme.apiserver.registry.read.ReplyForm;
@@ -151,7 +150,7 @@ final class SubresourceVerbs {
             var live =
                     verbs.read(resource, info, request.query())
                             .orElseThrow(() -> Failures.notFound(resource.name(), info.name()));
-            return scaleReply(resource, form, live, new Warnings());
+            return scaleReply(resource, form, live);
         }
         boolean patch = info.verb().equals("patch");
         var type =
@@ -176,14 +175,13 @@ final class SubresourceVerbs {
                             return new Updating.Changed(scaled(resource, live, scale), false);
                         };
         var updated = updating.update(context, Updating.Kind.MAIN, change);
-        return scaleReply(resource, form, updated.object(), context.warnings());
+        return scaleReply(resource, form, updated.object());
     }
 
-    private ApiReply scaleReply(
-            Resource resource, ReplyForm form, StoredObject object, Warnings warnings) {
+    private ApiReply scaleReply(Resource resource, ReplyForm form, StoredObject object) {
         var scale = scaleOf(resource, resource.view().served(object.tree()));
         var renderer = new Renderer(resource.withDefinition(TablePrinter.SCALE), clock);
-        return replies.tree(200, form, renderer.tree(form, scale, true), warnings);
+        return replies.tree(200, form, renderer.tree(form, scale, true));
     }
 
     private void admitScale(WriteContext context, ObjectNode scale, ObjectNode live)
@@ -306,7 +304,7 @@ final class SubresourceVerbs {
                     return new Updating.Changed(
                             Subresources.bound(live, binding, clock.seconds()), true);
                 });
-        return replies.tree(201, form, StatusObject.success(201), context.warnings());
+        return replies.tree(201, form, StatusObject.success(201));
     }
 
     private ApiReply finalizeNamespace(
@@ -346,6 +344,6 @@ final class SubresourceVerbs {
                             }
                             return new Updating.Changed(changed, true);
                         });
-        return replies.object(200, namespaces, form, updated.object(), context.warnings());
+        return replies.object(200, namespaces, form, updated.object());
     }
 }

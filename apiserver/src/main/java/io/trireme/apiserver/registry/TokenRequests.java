@@ -127,8 +127,7 @@ final class TokenRequests {
         requireLifetime(spec.path("expirationSeconds").asLong());
         updating.validate(admission);
         var bound = bound(context, spec.path("boundObjectRef"));
-        return replies.tree(
-                201, form, answer(context, owned, account, bound, signer), context.warnings());
+        return replies.tree(201, form, answer(context, owned, account, bound, signer));
     }
 
     /** The request with its preset and its managedFields, as if it had been created. */

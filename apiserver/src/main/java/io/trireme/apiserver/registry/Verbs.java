@@ -158,7 +158,7 @@ final class Verbs {
                 options,
                 WriteContext.managerOf(options, request.headers().first("User-Agent")),
                 Fence.of(request.headers()),
-                new Warnings());
+                Warnings.current());
     }
 
     ApiReply get(Resource resource, ApiRequest request, RequestInfo info, ReplyForm form)
@@ -201,7 +201,7 @@ final class Verbs {
         var context = context(resource, request, info, user, options);
         var object = decode(resource, request, context);
         var created = creation.create(context, object);
-        return replies.object(201, resource, form, created, context.warnings());
+        return replies.object(201, resource, form, created);
     }
 
     private ObjectNode decode(Resource resource, ApiRequest request, WriteContext context) {
@@ -243,14 +243,14 @@ final class Verbs {
                             return new Updating.Changed(copy, false);
                         });
         if (updated.isPresent()) {
-            return replies.object(200, resource, form, updated.get().object(), context.warnings());
+            return replies.object(200, resource, form, updated.get().object());
         }
         if (kind != Updating.Kind.MAIN || !resource.rules().updateMayCreate()) {
             throw Failures.notFound(resource.name(), context.name());
         }
         guard.requireCreate(context);
         var created = creation.create(context, object);
-        return replies.object(201, resource, form, created, context.warnings());
+        return replies.object(201, resource, form, created);
     }
 
     ApiReply patch(
@@ -287,8 +287,7 @@ final class Verbs {
                             return new Updating.Changed(object, false);
                         });
         try {
-            return replies.object(
-                    200, form.shown(resource), form, updated.object(), context.warnings());
+            return replies.object(200, form.shown(resource), form, updated.object());
         } catch (ApiStatusException e) {
             if (!updated.unconverted()) {
                 throw e;
@@ -323,8 +322,7 @@ final class Verbs {
                                 return new Updating.Changed(object, true);
                             });
             if (updated.isPresent()) {
-                return replies.object(
-                        200, resource, form, updated.get().object(), context.warnings());
+                return replies.object(200, resource, form, updated.get().object());
             }
             if (kind != Updating.Kind.MAIN) {
                 throw Failures.notFound(resource.name(), context.name());
@@ -346,7 +344,7 @@ final class Verbs {
             guard.requireCreate(context);
             try {
                 var created = creation.admit(context, object);
-                return replies.object(201, resource, form, created, context.warnings());
+                return replies.object(201, resource, form, created);
             } catch (ApiStatusException e) {
                 // Somebody else created it meanwhile; apply to that.
                 if (!e.status().reason().equals("AlreadyExists") || attempt == APPLY_ATTEMPTS_MAX) {
@@ -372,14 +370,12 @@ final class Verbs {
         var context = deleteContext(resource, request, info, user, options);
         var deleted = deletion.delete(context, options);
         if (deleted.gone() && !resource.definition().returnsDeleted()) {
-            return replies.tree(
-                    200, form, Replies.deleted(resource, deleted.object()), context.warnings());
+            return replies.tree(200, form, Replies.deleted(resource, deleted.object()));
         }
         // Other pending deletes get 200, which older clients expect.
         boolean accepted = !deleted.gone() && options.orphanDependents().equals(Optional.of(false));
         try {
-            return replies.object(
-                    accepted ? 202 : 200, resource, form, deleted.object(), context.warnings());
+            return replies.object(accepted ? 202 : 200, resource, form, deleted.object());
         } catch (ApiStatusException e) {
             return doneButNotConverted(e, context, form);
         }
@@ -392,7 +388,7 @@ final class Verbs {
             throw failure;
         }
         context.warnings().add(failure.status().message());
-        return replies.tree(200, form, StatusObject.success(200), context.warnings());
+        return replies.tree(200, form, StatusObject.success(200));
     }
 
     private static WriteContext deleteContext(

@@ -217,6 +217,10 @@ public final class Router implements ApiHandler {
                 paths.add("/apis/" + kind.group() + "/" + kind.version());
             }
         }
+        for (var remote : aggregation.versions()) {
+            paths.add("/apis/" + remote.version().group());
+            paths.add("/apis/" + remote.version());
+        }
         paths.addAll(livez.paths());
         paths.addAll(readyz.paths());
         paths.addAll(healthz.paths());

@@ -272,6 +272,25 @@ class JwtAuthenticationTest {
     }
 
     @Test
+    void reloadWaitsUntilANewIssuerResponds() throws Exception {
+        open(issuer.authenticator(BY_CLAIM));
+        String token = issuer.token("");
+        try (var next = new MockIssuer()) {
+            next.endpoint.respondWith(_ -> new Response(503, "down"));
+            var _ = write(next.authenticator(BY_CLAIM));
+
+            authentication.poll();
+            assertEquals("oidc:joe", user(token).name());
+
+            next.endpoint.respondWith(next::respond);
+            pass(IssuerKeys.RETRY_INTERVAL);
+            authentication.poll();
+            assertEquals("oidc:joe", user(next.token("")).name());
+            assertEquals(new TokenVerdict.Unknown(), authentication.byIssuer(token));
+        }
+    }
+
+    @Test
     void distributedGroupsAreFetchedAndVerified() throws Exception {
         open(issuer.authenticator(BY_CLAIM));
         String reference =

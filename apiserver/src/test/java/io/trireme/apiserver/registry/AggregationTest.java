@@ -118,6 +118,18 @@ final class AggregationTest {
     }
 
     @Test
+    void rootListsTheAggregatedPaths() throws Exception {
+        register();
+        awaitReason("Passed");
+
+        var paths = registry.get("/").json().path("paths").valueStream().map(JsonNode::asString);
+
+        assertEquals(
+                List.of("/apis/ext.example.com", "/apis/ext.example.com/v1"),
+                paths.filter(path -> path.contains("ext.example.com")).toList());
+    }
+
+    @Test
     void metricsNameTheUnavailableApis() throws Exception {
         register();
         awaitReason("Passed");

@@ -52,7 +52,8 @@ final class CreateRightTest {
             assertEquals(code, answer.status(), answer.body());
             if (code == 403) {
                 assertEquals(
-                        "leases.coordination.k8s.io \"x\" is forbidden: ", answer.text("/message"));
+                        "leases.coordination.k8s.io \"x\" is forbidden: User \"bob\" cannot create resource \"leases\" in API group \"coordination.k8s.io\" in the namespace \"default\"",
+                        answer.text("/message"));
             }
         }
     }

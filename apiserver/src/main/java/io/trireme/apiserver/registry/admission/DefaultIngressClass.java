@@ -35,12 +35,6 @@ public final class DefaultIngressClass implements Admission {
             return;
         }
         if (object.path("metadata").path("annotations").has(OLD_ANNOTATION)) {
-            request.warnings()
-                    .add(
-                            "annotation \""
-                                    + OLD_ANNOTATION
-                                    + "\" is deprecated, please use 'spec.ingressClassName'"
-                                    + " instead");
             return;
         }
         cached.stream(CLASSES, "")

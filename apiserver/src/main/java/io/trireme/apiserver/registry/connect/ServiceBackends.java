@@ -11,6 +11,7 @@ import java.util.Set;
 /** Who answers for a Service that is proxied to. */
 final class ServiceBackends {
     private static final GroupResource SERVICES = new GroupResource("", "services");
+    private static final GroupResource ENDPOINTS = new GroupResource("", "endpoints");
     private static final GroupResource SLICES =
             new GroupResource("discovery.k8s.io", "endpointslices");
     private static final String SERVICE_LABEL = "kubernetes.io/service-name";
@@ -35,7 +36,8 @@ final class ServiceBackends {
         if (!number
                 && objects.labelled(SLICES, namespace, SERVICE_LABEL, Set.of(name.name()))
                         .findAny()
-                        .isEmpty()) {
+                        .isEmpty()
+                && objects.find(ENDPOINTS, namespace, name.name()).isEmpty()) {
             throw Failures.notFound(SERVICES, name.name());
         }
         return endpoints.require(namespace, name.name(), name.port());

@@ -131,7 +131,7 @@ public final class Listing {
         }
         awaitRevision(version.get());
         // Kubernetes' cache ignores the limit of a list that may be of any age.
-        return fromCache(resource, options, false);
+        return fromCache(resource, options, numbered && options.limit() > 0);
     }
 
     /** All objects of a namespace, or of all if it is empty, as they are now. */

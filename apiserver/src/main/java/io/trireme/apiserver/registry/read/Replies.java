@@ -10,7 +10,6 @@ import io.trireme.apiserver.registry.object.Clock;
 import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
-import io.trireme.apiserver.registry.object.Warnings;
 import io.trireme.store.Bytes;
 
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -33,11 +32,10 @@ public final class Replies {
         this.memory = memory;
     }
 
-    public ApiReply object(
-            int status, Resource resource, ReplyForm form, StoredObject object, Warnings warnings) {
+    public ApiReply object(int status, Resource resource, ReplyForm form, StoredObject object) {
         form.requireFor(resource, false);
         byte[] body = new Renderer(resource, clock).object(form, object);
-        return whole(status, form, body, warnings);
+        return whole(status, form, body);
     }
 
     /**
@@ -48,7 +46,7 @@ public final class Replies {
      */
     public ApiReply found(Resource resource, ReplyForm form, Bytes key, StoredObject object) {
         if (object.body().sizeBytes() <= WHOLE_BYTES_MAX || resource.view().remote()) {
-            return object(200, resource, form, object, new Warnings());
+            return object(200, resource, form, object);
         }
         form.requireFor(resource, false);
         var body =
@@ -70,10 +68,10 @@ public final class Replies {
     }
 
     /** A tree that is no object of the resource: a Scale, a Status. */
-    public ApiReply tree(int status, ReplyForm form, ObjectNode tree, Warnings warnings) {
+    public ApiReply tree(int status, ReplyForm form, ObjectNode tree) {
         boolean protobuf = form.syntax() == ReplyForm.Syntax.PROTOBUF;
         byte[] body = protobuf ? ProtobufForms.body(tree) : Json.write(tree);
-        return whole(status, form, body, warnings);
+        return whole(status, form, body);
     }
 
     public ApiReply list(Resource resource, ReplyForm form, Listing.Page page)
@@ -85,7 +83,7 @@ public final class Replies {
             return new ApiReply.Streaming(200, contentType(form), writer::writeTo);
         }
         try {
-            return whole(200, form, writer.json(), new Warnings());
+            return whole(200, form, writer.json());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -114,8 +112,8 @@ public final class Replies {
         return metadata;
     }
 
-    private static ApiReply whole(int status, ReplyForm form, byte[] bytes, Warnings warnings) {
-        return new ApiReply.Full(status, warnings.addTo(contentType(form)), finished(form, bytes));
+    private static ApiReply whole(int status, ReplyForm form, byte[] bytes) {
+        return new ApiReply.Full(status, contentType(form), finished(form, bytes));
     }
 
     private static byte[] finished(ReplyForm form, byte[] bytes) {

@@ -1,11 +1,11 @@
 package io.trireme.apiserver.registry.write;
 
 import io.trireme.api.GroupVersion;
+import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.rbac.Attributes;
 import io.trireme.apiserver.rbac.Authorizer;
 import io.trireme.apiserver.rbac.Escalation;
 import io.trireme.apiserver.rbac.RbacPolicy;
-import io.trireme.apiserver.registry.object.Failures;
 import io.trireme.apiserver.registry.object.ServedResources;
 import io.trireme.apiserver.registry.object.StoredObject;
 import io.trireme.apiserver.registry.read.Listing;
@@ -34,20 +34,20 @@ public final class WriteGuard {
     /** An update or apply that creates needs the right to create, too. */
     public void requireCreate(WriteContext context) {
         var resource = context.resource().name();
-        var decision =
-                authorizer.decide(
-                        new Attributes(
-                                context.user(),
-                                "create",
-                                true,
-                                context.namespace(),
-                                resource.group(),
-                                resource.resource(),
-                                context.subresource(),
-                                context.name(),
-                                ""));
+        var create =
+                new Attributes(
+                        context.user(),
+                        "create",
+                        true,
+                        context.namespace(),
+                        resource.group(),
+                        resource.resource(),
+                        context.subresource(),
+                        context.name(),
+                        "");
+        var decision = authorizer.decide(create);
         if (!decision.allowed()) {
-            throw Failures.forbidden(resource, context.name(), decision.reason(), List.of());
+            throw new ApiStatusException(create.forbidden(decision.reason()));
         }
     }
 
