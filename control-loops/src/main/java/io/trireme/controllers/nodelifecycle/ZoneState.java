@@ -64,10 +64,11 @@ enum ZoneState {
 
     /**
      * Whether nothing is up anywhere. Then it is the control plane that is cut off, or there is
-     * nowhere to go: moving pods would only make it worse.
+     * nowhere to go: moving pods would only make it worse. Excluded nodes alone never show that.
      */
     static boolean allDown(Collection<Node> nodes, Predicate<Node> up) {
-        return nodes.stream().filter(ZoneState::counts).noneMatch(up);
+        return nodes.stream().anyMatch(ZoneState::counts)
+                && nodes.stream().filter(ZoneState::counts).noneMatch(up);
     }
 
     private static boolean counts(Node node) {
