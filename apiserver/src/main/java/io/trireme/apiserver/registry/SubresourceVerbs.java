@@ -101,13 +101,12 @@ final class SubresourceVerbs {
         var form = ReplyForm.of(request, resource, false);
         return switch (info.subresource()) {
             case "status" -> part(resource, request, info, user, form, Updating.Kind.STATUS);
-            case "approval", "ephemeralcontainers", "resize" ->
+            case "approval", "ephemeralcontainers", "finalize", "resize" ->
                     part(resource, request, info, user, form, Updating.Kind.PART);
             case "scale" -> scale(resource, request, info, user, form);
             case "binding" -> bind(resource, request, info, user, form);
             case "eviction" -> evictions.create(resource, request, info, user, form);
             case "token" -> tokens.create(resource, request, info, user, form);
-            case "finalize" -> finalizeNamespace(resource, request, info, user, form);
             case String _ -> throw Failures.unknownResource();
         };
     }
@@ -171,6 +170,7 @@ final class SubresourceVerbs {
                                             ? patchedScale(type, request, context, live)
                                             : decode(request, context, Subresources.SCALE);
                             Preconditions.requireIdentity(context, scale);
+                            Preconditions.requireUid(context, scale, live);
                             admitScale(context, scale, live);
                             return new Updating.Changed(scaled(resource, live, scale), false);
                         };
@@ -223,6 +223,7 @@ final class SubresourceVerbs {
         var scale = patching.applyConfig(request.body(), Subresources.SCALE, context);
         Fields.putIfAbsent(Fields.child(scale, "metadata"), "name", context.name());
         Preconditions.requireIdentity(context, scale);
+        Preconditions.requireUid(context, scale, live);
         var resource = context.resource();
         // Admission sees a whole Scale; only its spec is applied.
         var merged = before(resource, live);
@@ -305,45 +306,5 @@ final class SubresourceVerbs {
                             Subresources.bound(live, binding, clock.seconds()), true);
                 });
         return replies.tree(201, form, StatusObject.success(201));
-    }
-
-    private ApiReply finalizeNamespace(
-            Resource namespaces, ApiRequest request, RequestInfo info, User user, ReplyForm form)
-            throws InterruptedException {
-        var options = WriteOptions.of(request.query(), "UpdateOptions");
-        var context = Verbs.context(namespaces, request, info, user, options);
-        var sent =
-                BodyDecoder.decode(
-                        request.body(),
-                        BodyFormats.of(request.headers()),
-                        namespaces.definition().schema(),
-                        namespaces.definition().kind(),
-                        options.fieldValidation(),
-                        context.warnings());
-        Preconditions.requireIdentity(context, sent);
-        var updated =
-                updating.update(
-                        context,
-                        Updating.Kind.PART,
-                        live -> {
-                            String version = ObjectMeta.text(sent, "resourceVersion");
-                            if (!version.isEmpty()
-                                    && !version.equals(ObjectMeta.text(live, "resourceVersion"))) {
-                                throw Failures.conflict(
-                                        namespaces.name(), context.name(), Failures.MODIFIED);
-                            }
-                            var changed = live.deepCopy();
-                            var spec =
-                                    changed.get("spec") instanceof ObjectNode there
-                                            ? there
-                                            : changed.putObject("spec");
-                            spec.remove("finalizers");
-                            var finalizers = sent.path("spec").path("finalizers");
-                            if (!finalizers.isEmpty()) {
-                                spec.set("finalizers", finalizers);
-                            }
-                            return new Updating.Changed(changed, true);
-                        });
-        return replies.object(200, namespaces, form, updated.object());
     }
 }

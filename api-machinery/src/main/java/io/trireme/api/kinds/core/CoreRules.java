@@ -51,7 +51,10 @@ public final class CoreRules {
                 .checkStatusUpdate(NamespaceCheck::status)
                 .subresource(
                         "finalize",
-                        new KindRulesBuilder().checkUpdate(NamespaceCheck::finalizers).build())
+                        new KindRulesBuilder()
+                                .onUpdate((object, before) -> Fields.copy(before, object, "status"))
+                                .checkUpdate(NamespaceCheck::finalizers)
+                                .build())
                 .build();
     }
 
