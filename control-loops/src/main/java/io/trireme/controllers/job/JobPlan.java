@@ -61,7 +61,7 @@ record JobPlan(
                                     ? Optional.of(Duration.ZERO)
                                     : Optional.empty());
         }
-        if (state.active().isEmpty() && completed(state)) {
+        if (state.active().isEmpty() && state.hasEnoughSuccesses()) {
             return NOTHING.with(Optional.of(Verdict.COMPLETED));
         }
         if (state.dying()) {
@@ -93,14 +93,9 @@ record JobPlan(
         return pods.subList(0, Math.min(pods.size(), BURST_MAX));
     }
 
-    private static boolean completed(JobState state) {
-        // A work queue is done when one pod succeeded and the others have ended too.
-        return state.succeeded() >= state.completions().orElse(1);
-    }
-
     private static JobPlan pods(JobState state, PodBackoff backoff, ReconcileTime time) {
         int wanted = wanted(state);
-        List<Pod> surplus = surplus(state, wanted, time);
+        List<Pod> surplus = surplus(state, wanted);
         if (!surplus.isEmpty()) {
             return NOTHING.withDeletions(burst(surplus));
         }
@@ -128,7 +123,7 @@ record JobPlan(
     }
 
     /** Pods without a valid index and all but one of each index are too many in any case. */
-    private static List<Pod> surplus(JobState state, int wanted, ReconcileTime time) {
+    private static List<Pod> surplus(JobState state, int wanted) {
         List<Pod> surplus = new ArrayList<>();
         List<Pod> rest = state.active();
         if (state.indexed()) {
@@ -142,18 +137,15 @@ record JobPlan(
                     surplus.add(pod);
                 }
             }
-            byIndex.values().forEach(same -> surplus.addAll(first(same, same.size() - 1, time)));
+            byIndex.values()
+                    .forEach(same ->
+                            surplus.addAll(DeletionRanking.chooseForJob(same, same.size() - 1)));
             Set<Pod> going = Collections.newSetFromMap(new IdentityHashMap<>());
             going.addAll(surplus);
             rest = state.active().stream().filter(pod -> !going.contains(pod)).toList();
         }
-        surplus.addAll(first(rest, rest.size() - wanted, time));
+        surplus.addAll(DeletionRanking.chooseForJob(rest, rest.size() - wanted));
         return surplus;
-    }
-
-    /** Those of running pods that are given up first. */
-    private static List<Pod> first(List<Pod> pods, int count, ReconcileTime time) {
-        return count <= 0 ? List.of() : DeletionRanking.choose(pods, List.of(), count, time.wall());
     }
 
     /**

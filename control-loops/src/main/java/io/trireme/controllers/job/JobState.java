@@ -117,6 +117,11 @@ final class JobState {
         return indexed() && spec.getBackoffLimitPerIndex() != null;
     }
 
+    /** Whether the Job is complete once no pod runs. A work queue needs one success. */
+    boolean hasEnoughSuccesses() {
+        return succeeded() >= completions().orElse(1);
+    }
+
     boolean suspended() {
         return Boolean.TRUE.equals(spec.getSuspend());
     }

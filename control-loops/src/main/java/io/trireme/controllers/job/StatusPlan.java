@@ -162,9 +162,11 @@ final class StatusPlan {
      * because it has succeeded does not, what it deletes because it has failed does.
      */
     private boolean fails(Pod pod) {
+        boolean succeeding = Verdict.announced(state.status()).filter(Verdict::success).isPresent();
         boolean ended =
-                verdict.map(one -> !one.success() || PodStates.phase(pod).equals("Failed"))
-                        .orElseGet(() -> state.failed(pod));
+                succeeding
+                        ? PodStates.phase(pod).equals("Failed")
+                        : state.failed(pod) || verdict.filter(one -> !one.success()).isPresent();
         return ended && state.failure(pod).counts();
     }
 
@@ -207,7 +209,7 @@ final class StatusPlan {
             return;
         }
         boolean suspended = JobStates.condition(noted, SUSPENDED).isPresent();
-        if (state.suspended() && !suspended) {
+        if (state.suspended() && !suspended && !state.hasEnoughSuccesses()) {
             condition(noted, SUSPENDED, "True", "JobSuspended", "Job suspended", now);
             noted.setStartTime(null);
         } else if (!state.suspended() && suspended) {

@@ -29,6 +29,16 @@ public final class DeletionRanking {
 
     private static final long AGE_SECONDS_MAX = Long.MAX_VALUE / 1_000_000_000 - 1;
 
+    private static final Comparator<Pod> LEAST_STARTED_FIRST =
+            Comparator.comparing((Pod pod) -> !PodStates.node(pod).isEmpty())
+                    .thenComparingInt(DeletionRanking::phaseRank)
+                    .thenComparing(PodStates::ready);
+
+    private static final Comparator<Pod> MOST_RESTARTS_FIRST =
+            Comparator.comparingInt(PodStates::maxRestarts)
+                    .thenComparingInt(PodStates::maxSidecarRestarts)
+                    .reversed();
+
     private DeletionRanking() {}
 
     /**
@@ -55,17 +65,30 @@ public final class DeletionRanking {
         return active.stream().sorted(order(podsByNode, uidByReadyTime, now)).limit(count).toList();
     }
 
+    /**
+     * The first {@code count} pods that a Job deletes. It ignores deletion costs and nodes, and
+     * compares times exactly, so that it keeps the pods that have done the most work.
+     */
+    public static List<Pod> chooseForJob(List<Pod> active, int count) {
+        Comparator<Instant> latestFirst = Comparator.reverseOrder();
+        Comparator<Pod> order =
+                LEAST_STARTED_FIRST
+                        .thenComparing(
+                                pod -> PodStates.readySince(pod).orElse(Instant.MAX), latestFirst)
+                        .thenComparing(MOST_RESTARTS_FIRST)
+                        .thenComparing(pod -> created(pod).orElse(Instant.MAX), latestFirst)
+                        .thenComparing(pod -> pod.getMetadata().getName());
+        return count <= 0 ? List.of() : active.stream().sorted(order).limit(count).toList();
+    }
+
     private static Comparator<Pod> order(
             Map<String, Integer> podsByNode, Map<Instant, String> uidByReadyTime, Instant now) {
-        return Comparator.comparing((Pod pod) -> !PodStates.node(pod).isEmpty())
-                .thenComparingInt(DeletionRanking::phaseRank)
-                .thenComparing(PodStates::ready)
+        return LEAST_STARTED_FIRST
                 .thenComparingInt(DeletionRanking::deletionCost)
                 .thenComparingInt(pod -> -podsByNode.getOrDefault(PodStates.node(pod), 0))
                 .thenComparingInt(pod -> ageRank(PodStates.readySince(pod), now))
                 .thenComparing(pod -> PodStates.readySince(pod).map(uidByReadyTime::get).orElse(""))
-                .thenComparingInt(pod -> -PodStates.maxRestarts(pod))
-                .thenComparingInt(pod -> -PodStates.maxSidecarRestarts(pod))
+                .thenComparing(MOST_RESTARTS_FIRST)
                 .thenComparingInt(pod -> ageRank(created(pod), now))
                 .thenComparing(DeletionRanking::uid);
     }

@@ -44,6 +44,7 @@ what a crashed run released counts once  | 'completions':5,'parallelism':1 | 'su
 pods counted long ago                    | 'completions':5,'parallelism':1 | 'succeeded':1,'failed':1 | ok* fail* run | 1 active, 1 ready, 1 succeeded, 1 failed | | 1 active, 1 ready, 1 succeeded, 1 failed
 a pod that ends while it is deleted      | 'completions':5,'parallelism':1 | 'uncountedTerminatedPods':{'failed':['uid-a']} | ok~ run | 1 active, 1 ready, named failed a | a | 1 active, 1 ready, 1 failed
 the last pod                             | 'completions':2,'parallelism':1 | 'succeeded':1 | ok | 1 succeeded, named ok a, SuccessCriteriaMet | a | 2 succeeded, SuccessCriteriaMet, Complete
+an evicted pod of a work queue has failed | 'parallelism':2 | | ok run~ | 1 terminating, named ok a, named failed b, SuccessCriteriaMet | a b | 1 terminating, 1 succeeded, 1 failed, SuccessCriteriaMet
 a pod that still terminates holds it up  | 'completions':1,'parallelism':1 | | ok run~* | 1 terminating, named ok a, SuccessCriteriaMet | a | 1 terminating, 1 succeeded, SuccessCriteriaMet
 failing is announced while pods run      | 'parallelism':2,'backoffLimit':0 | | fail run | 1 active, 1 ready, named failed a, FailureTarget | a | 1 active, 1 ready, 1 failed, FailureTarget
 then they are deleted and have failed    | 'parallelism':2,'backoffLimit':0 | 'failed':1,FAILING | run | 1 terminating, 1 failed, named failed a, FailureTarget | a | 1 terminating, 2 failed, FailureTarget
@@ -141,6 +142,18 @@ one that the Job ended for has not failed | 'completions':3,'parallelism':3,'bac
         String suspended =
                 ",'conditions':[{'type':'Suspended','status':'True','reason':'JobSuspended'}]";
         assertEquals(NOW.toString(), start(spec + "false", earlier + suspended));
+    }
+
+    @Test
+    void workQueueThatSuspensionCompletesIsNotReportedAsSuspended() {
+        Job job =
+                JobCases.job(
+                        "'parallelism':2,'suspend':true", "'startTime':'2026-01-01T00:01:00Z'");
+
+        JobStatus status = plan(job, JobCases.pods("ok run")).noted();
+
+        assertEquals(List.of(), status.getConditions());
+        assertEquals("2026-01-01T00:01:00Z", status.getStartTime());
     }
 
     private static String start(String spec, String status) {
