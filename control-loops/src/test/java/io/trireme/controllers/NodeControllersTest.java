@@ -14,6 +14,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Taint;
+import io.fabric8.kubernetes.api.model.TaintBuilder;
 import io.trireme.api.pod.PodStates;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.client.ApiClientException;
@@ -83,6 +84,34 @@ class NodeControllersTest {
                 assertEquals(
                         List.of(),
                         cluster.find(Node.class, "alive").orElseThrow().getSpec().getTaints());
+            });
+        }
+    }
+
+    @Test
+    void taintDeletesFinishedPodsAndMarksTerminatingOnes() {
+        Node tainted = node("tainted");
+        tainted.getSpec()
+                .setTaints(
+                        List.of(
+                                new TaintBuilder()
+                                        .withKey("gone")
+                                        .withEffect("NoExecute")
+                                        .build()));
+        Pod finished = podOn("tainted", "finished", 600);
+        finished.getStatus().setPhase("Succeeded");
+        Pod terminating = podOn("tainted", "terminating", 600);
+        terminating.getMetadata().setDeletionTimestamp("2026-01-01T00:00:00Z");
+        terminating.getMetadata().setFinalizers(List.of("example.org/hold"));
+        cluster.server.add(namespace("shop"));
+        List.of(tainted, finished, terminating).forEach(cluster.server::add);
+        try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
+            eventually(() -> {
+                assertTrue(
+                        cluster.find(Pod.class, "finished").stream()
+                                .allMatch(PodStates::terminating));
+                Pod marked = cluster.find(Pod.class, "terminating").orElseThrow();
+                assertTrue(PodStates.condition(marked, "DisruptionTarget").isPresent());
             });
         }
     }

@@ -104,7 +104,7 @@ public final class TaintEvictionLoop {
         Pod pod = cached.get();
         String uid = pod.getMetadata().getUid();
         Optional<Node> node = caches.nodes().find(ObjectKey.clusterScoped(PodStates.node(pod)));
-        if (node.isEmpty() || PodStates.terminating(pod) || PodStates.finished(pod)) {
+        if (node.isEmpty() || evicted(pod)) {
             forget(key);
             return Optional.empty();
         }
@@ -129,6 +129,13 @@ public final class TaintEvictionLoop {
                 yield Optional.empty();
             }
         };
+    }
+
+    /**
+     * A pod that was deleted for another reason is marked too, since a Job may not count it then.
+     */
+    private static boolean evicted(Pod pod) {
+        return PodStates.terminating(pod) && DISRUPTION.marks(pod);
     }
 
     /** Returns whether the pod had to leave. */

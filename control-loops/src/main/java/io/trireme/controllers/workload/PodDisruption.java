@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodConditionBuilder;
+import io.trireme.api.pod.PodStates;
 import io.trireme.api.pod.Timestamps;
 import io.trireme.client.ResourceClient;
 
@@ -18,6 +19,13 @@ import java.util.Optional;
  */
 public record PodDisruption(String reason, String message) {
     private static final String TYPE = "DisruptionTarget";
+
+    /** Whether a pod's condition gives this reason. */
+    public boolean marks(Pod pod) {
+        return PodStates.condition(pod, TYPE)
+                .filter(one -> reason.equals(one.getReason()))
+                .isPresent();
+    }
 
     /** Writes the condition into a pod's status. A change since it was cached is a conflict. */
     public static void mark(
