@@ -183,6 +183,7 @@ public final class DaemonSetLoop {
                 set.getSpec().getTemplate(),
                 set.getStatus() == null ? null : set.getStatus().getCollisionCount(),
                 revision -> used.contains(hash(revision)),
-                set.getSpec().getRevisionHistoryLimit());
+                set.getSpec().getRevisionHistoryLimit(),
+                true);
     }
 }

@@ -116,7 +116,7 @@ final class DaemonSetState {
     /** One if neither this nor the surge allows any, since an update could never move. */
     int maxUnavailable() {
         int unavailable = rolling(RollingUpdateDaemonSet::getMaxUnavailable, desired());
-        return unavailable == 0 && maxSurge() == 0 ? 1 : unavailable;
+        return unavailable == 0 && maxSurge() == 0 && desired() > 0 ? 1 : unavailable;
     }
 
     private int rolling(Function<RollingUpdateDaemonSet, IntOrString> field, int total) {

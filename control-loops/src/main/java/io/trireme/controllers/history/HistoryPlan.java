@@ -93,16 +93,20 @@ final class HistoryPlan {
      * The oldest revisions that nothing uses, beyond those to keep.
      *
      * @param revisions oldest first
-     * @param limit unused revisions to keep; absent means {@value #LIMIT_DEFAULT}, a negative one
-     *     all
+     * @param limit revisions to keep; absent means {@value #LIMIT_DEFAULT}, a negative one all
+     * @param countsUsed whether revisions in use count towards the limit
      */
     static List<ControllerRevision> surplus(
             Collection<ControllerRevision> revisions,
             Predicate<ControllerRevision> used,
-            Integer limit) {
+            Integer limit,
+            boolean countsUsed) {
         int kept = limit == null ? LIMIT_DEFAULT : limit;
         List<ControllerRevision> unused = revisions.stream().filter(used.negate()).toList();
-        return kept < 0 ? List.of() : unused.subList(0, Math.max(0, unused.size() - kept));
+        int counted = countsUsed ? revisions.size() : unused.size();
+        return kept < 0
+                ? List.of()
+                : unused.subList(0, Math.clamp(counted - kept, 0, unused.size()));
     }
 
     private static long number(ControllerRevision revision) {

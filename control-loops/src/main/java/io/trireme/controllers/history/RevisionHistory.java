@@ -62,7 +62,8 @@ public final class RevisionHistory<O extends HasMetadata> {
      * @param reference what makes the owner a revision's controller
      * @param collisionCount of its status; absent means none
      * @param used whether pods or the status still refer to a revision
-     * @param historyLimit unused revisions to keep; absent means 10
+     * @param historyLimit earlier revisions to keep; absent means 10
+     * @param limitCountsUsed whether revisions in use count towards that limit, as in a DaemonSet
      */
     public record Workload<O extends HasMetadata>(
             O owner,
@@ -71,7 +72,8 @@ public final class RevisionHistory<O extends HasMetadata> {
             PodTemplateSpec template,
             Integer collisionCount,
             Predicate<ControllerRevision> used,
-            Integer historyLimit) {}
+            Integer historyLimit,
+            boolean limitCountsUsed) {}
 
     /** Adopts what belongs to a living workload and sees to it that its template is the newest. */
     public Versions record(Workload<O> workload) throws InterruptedException {
@@ -100,7 +102,7 @@ public final class RevisionHistory<O extends HasMetadata> {
                     yield create(workload, number, collisions, known);
                 } catch (ApiClientException e) {
                     // The old revisions may be what fills the quota.
-                    truncate(workload, known, workload.used());
+                    truncate(workload, known);
                     throw e;
                 }
             }
@@ -109,15 +111,19 @@ public final class RevisionHistory<O extends HasMetadata> {
 
     /** Deletes the oldest revisions that nothing uses, beyond the limit. */
     public void truncate(Workload<O> workload, Versions versions) throws InterruptedException {
-        truncate(workload, versions.all(), workload.used().or(versions.present()::equals));
+        truncate(
+                workload,
+                versions.all().stream().filter(one -> !one.equals(versions.present())).toList());
     }
 
-    private void truncate(
-            Workload<O> workload,
-            Collection<ControllerRevision> all,
-            Predicate<ControllerRevision> kept)
+    private void truncate(Workload<O> workload, Collection<ControllerRevision> earlier)
             throws InterruptedException {
-        for (var surplus : HistoryPlan.surplus(all, kept, workload.historyLimit())) {
+        for (var surplus :
+                HistoryPlan.surplus(
+                        earlier,
+                        workload.used(),
+                        workload.historyLimit(),
+                        workload.limitCountsUsed())) {
             if (revisions.delete(surplus)) {
                 caches.revisionWrites().deleted(ObjectKey.of(workload.owner()), surplus);
             }

@@ -200,7 +200,8 @@ public final class StatefulSetLoop {
                 set.getSpec().getTemplate(),
                 set.getStatus() == null ? null : set.getStatus().getCollisionCount(),
                 revision -> used.contains(revision.getMetadata().getName()),
-                set.getSpec().getRevisionHistoryLimit());
+                set.getSpec().getRevisionHistoryLimit(),
+                false);
     }
 
     private static Version version(ControllerRevision revision) {

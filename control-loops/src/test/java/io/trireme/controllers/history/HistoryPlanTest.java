@@ -49,10 +49,18 @@ class HistoryPlanTest {
     @Test
     void oldestUnusedRevisionsGoBeyondTheLimit() {
         var all = List.of(first, second, third);
-        assertEquals(List.of(first, second), HistoryPlan.surplus(all, _ -> false, 1));
-        assertEquals(List.of(second), HistoryPlan.surplus(all, Set.of(first)::contains, 1));
-        assertEquals(List.of(), HistoryPlan.surplus(all, _ -> false, null));
-        assertEquals(List.of(), HistoryPlan.surplus(all, _ -> false, -1));
+        assertEquals(List.of(first, second), HistoryPlan.surplus(all, _ -> false, 1, false));
+        assertEquals(List.of(second), HistoryPlan.surplus(all, Set.of(first)::contains, 1, false));
+        assertEquals(List.of(), HistoryPlan.surplus(all, _ -> false, null, false));
+        assertEquals(List.of(), HistoryPlan.surplus(all, _ -> false, -1, false));
+    }
+
+    @Test
+    void usedRevisionsMayCountTowardsTheLimit() {
+        var all = List.of(first, second, third);
+        assertEquals(List.of(second), HistoryPlan.surplus(all, Set.of(first)::contains, 2, true));
+        assertEquals(
+                List.of(third), HistoryPlan.surplus(all, Set.of(first, second)::contains, 1, true));
     }
 
     @ParameterizedTest(name = "{0}")
