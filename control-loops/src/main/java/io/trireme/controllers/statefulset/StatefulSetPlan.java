@@ -37,7 +37,9 @@ final class StatefulSetPlan {
     /** What is to be done now; what follows shows when the pods have changed. */
     static StatefulSetPlan of(StatefulSetState state, Instant now) {
         var plan = new StatefulSetPlan(state, now);
-        if (plan.keepWanted() && plan.removeSurplus()) {
+        // An update waits for missing pods: if they cannot be created, it would only take more
+        // away.
+        if (plan.keepWanted() && plan.removeSurplus() && plan.missing.isEmpty()) {
             plan.updateOutdated();
         }
         return plan;
@@ -104,6 +106,10 @@ final class StatefulSetPlan {
 
     private void keep(long ordinal, Pod pod) {
         if (PodStates.terminating(pod)) {
+            // A pod that is wanted again before it is gone must not take its claims with it.
+            if (!state.ordered()) {
+                add(pod, ownSteps(pod, Optional.empty()));
+            }
             return;
         }
         if (PodStates.finished(pod)) {
@@ -132,6 +138,17 @@ final class StatefulSetPlan {
         return ownStep(PodIdentity.podName(state.set(), ordinal), Optional.empty(), claim.get());
     }
 
+    private List<Step> ownSteps(Pod pod, Optional<Pod> condemned) {
+        List<Step> steps = new ArrayList<>();
+        long ordinal = PodIdentity.ordinal(state.set(), pod).orElseThrow();
+        for (PersistentVolumeClaim template : ClaimTemplates.templates(state.set())) {
+            state.claim(ClaimTemplates.name(state.set(), template, ordinal))
+                    .flatMap(claim -> ownStep(podName(pod), condemned, claim))
+                    .ifPresent(steps::add);
+        }
+        return steps;
+    }
+
     private Optional<Step> ownStep(
             String podName, Optional<Pod> condemned, PersistentVolumeClaim claim) {
         return ClaimTemplates.owners(state.set(), podName, condemned, claim)
@@ -143,13 +160,7 @@ final class StatefulSetPlan {
         List<Pod> condemned = state.condemned();
         List<Pod> removable = state.ordered() ? highestRemovable(condemned) : List.of();
         for (Pod pod : condemned) {
-            List<Step> steps = new ArrayList<>();
-            long ordinal = PodIdentity.ordinal(state.set(), pod).orElseThrow();
-            for (PersistentVolumeClaim template : ClaimTemplates.templates(state.set())) {
-                state.claim(ClaimTemplates.name(state.set(), template, ordinal))
-                        .flatMap(claim -> ownStep(podName(pod), Optional.of(pod), claim))
-                        .ifPresent(steps::add);
-            }
+            List<Step> steps = ownSteps(pod, Optional.of(pod));
             if ((!state.ordered() || removable.contains(pod)) && !PodStates.terminating(pod)) {
                 steps.add(new DeletePod());
             }
