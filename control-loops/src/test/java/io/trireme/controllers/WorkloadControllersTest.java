@@ -4,6 +4,7 @@ import static io.trireme.controllers.Shop.eventually;
 import static io.trireme.controllers.TestObjects.deployment;
 import static io.trireme.controllers.TestObjects.namespace;
 import static io.trireme.controllers.TestObjects.node;
+import static io.trireme.controllers.TestObjects.podOn;
 import static io.trireme.controllers.TestObjects.service;
 
 import static org.awaitility.Awaitility.await;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -159,6 +161,37 @@ class WorkloadControllersTest {
                                         pod -> pod.getMetadata().getOwnerReferences().size() == 1));
             });
         }
+    }
+
+    @Test
+    void replicaSetAdoptsOnlyActivePods() {
+        cluster.server.add(namespace("shop"));
+        var spec = deployment("web", 1, "img:1").getSpec();
+        for (String phase : List.of("Failed", "Running")) {
+            Pod pod = podOn("n1", phase.toLowerCase(Locale.ROOT), 600);
+            pod.getMetadata().setLabels(spec.getSelector().getMatchLabels());
+            pod.getStatus().setPhase(phase);
+            cluster.server.add(pod);
+        }
+        cluster.server.add(
+                new ReplicaSetBuilder()
+                        .withNewMetadata()
+                        .withName("web")
+                        .withNamespace("shop")
+                        .endMetadata()
+                        .withNewSpec()
+                        .withSelector(spec.getSelector())
+                        .withTemplate(spec.getTemplate())
+                        .endSpec()
+                        .build());
+        try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
+            eventually(() -> assertEquals(1, owners("running").size()));
+            assertEquals(List.of(), owners("failed"));
+        }
+    }
+
+    private List<OwnerReference> owners(String pod) {
+        return cluster.find(Pod.class, pod).orElseThrow().getMetadata().getOwnerReferences();
     }
 
     @Test

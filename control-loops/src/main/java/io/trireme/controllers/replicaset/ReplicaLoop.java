@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.Informer;
@@ -157,12 +158,18 @@ public final class ReplicaLoop<T extends HasMetadata> {
     }
 
     private List<Pod> claim(T owner) throws InterruptedException {
-        var plan =
+        var all =
                 ClaimPlan.of(
                         owner,
                         pod -> known.kind().selects(owner, pod),
                         ClusterCaches.candidates(known.caches().pods(), owner));
+        // Pods that have finished or are terminating keep their owners.
+        var plan = new ClaimPlan<>(all.owned(), active(all.adopt()), active(all.release()));
         return new Claims<>(owners, pods).claim(owner, known.kind().reference(owner), plan);
+    }
+
+    private static List<Pod> active(List<Pod> pods) {
+        return pods.stream().filter(PodStates::active).toList();
     }
 
     /** Pods of all ReplicaSets with the same owner; they decide how full a node is. */
