@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
@@ -25,7 +26,9 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 
 class DisruptionControllerTest {
     private final FakeCluster cluster = new FakeCluster();
@@ -62,6 +65,28 @@ class DisruptionControllerTest {
                 assertStatus("pdb", 3, 2, 3, 1);
                 assertEquals(Map.of(), status("pdb").getDisruptedPods());
             });
+        }
+    }
+
+    @Test
+    void budgetFollowsAScaleThatChangesNoPod() throws InterruptedException {
+        cluster.server.add(deployment("web", 3, "img:1"));
+        try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
+            eventually(() -> shop.assertComplete("web", 3));
+        }
+        var noNewPods = new TreeSet<>(List.of("deployment-controller"));
+        try (var _ =
+                cluster.openManager(
+                        ControllerManagerConfig.of("a", "PEM").withDisabled(noNewPods))) {
+            cluster.server.add(budget("pdb", "web", null, new IntOrString(1)));
+            eventually(() -> assertStatus("pdb", 3, 2, 3, 1));
+            var deployments = cluster.client.resource(Deployment.class);
+            Deployment web = cluster.find(Deployment.class, "web").orElseThrow();
+            web.getSpec().setReplicas(4);
+
+            Deployment _ = deployments.update(web);
+
+            eventually(() -> assertStatus("pdb", 4, 3, 3, 0));
         }
     }
 

@@ -3,7 +3,10 @@ package io.trireme.controllers.disruption;
 import com.codahale.metrics.MetricRegistry;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.ReplicationController;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -34,7 +37,9 @@ import io.trireme.controllers.workload.SelectorText;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Keeps the status of PodDisruptionBudgets, and takes back conditions of evictions that failed. */
 public final class DisruptionLoop {
@@ -117,6 +122,7 @@ public final class DisruptionLoop {
                 .addHandler(
                         Handlers.each(budget -> queue.add(new Key.Budget(ObjectKey.of(budget)))));
         parts.pods().addHandler(Handlers.bothStates(pod -> wake(parts, queue, pod)));
+        wakeOnScale(parts, queue);
         metadata.addHandlers(resource ->
                 Handlers.of(
                         owner -> {
@@ -140,6 +146,46 @@ public final class DisruptionLoop {
         if (guards.size() > 1 || StaleCondition.since(pod).isPresent()) {
             queue.add(new Key.Disrupted(ObjectKey.of(pod)));
         }
+    }
+
+    /**
+     * Wakes the budgets that select a workload's template when its spec changes. No pod may change
+     * when it is scaled, as when a StatefulSet waits for an unavailable pod.
+     */
+    private static void wakeOnScale(Parts parts, WorkQueue<Key> queue) {
+        var owners = parts.owners();
+        wakeOnScale(parts, queue, owners.deployments(), one -> one.getSpec().getTemplate());
+        wakeOnScale(parts, queue, owners.replicaSets(), one -> one.getSpec().getTemplate());
+        wakeOnScale(parts, queue, owners.statefulSets(), one -> one.getSpec().getTemplate());
+        wakeOnScale(
+                parts, queue, owners.replicationControllers(), one -> one.getSpec().getTemplate());
+    }
+
+    private static <T extends HasMetadata> void wakeOnScale(
+            Parts parts,
+            WorkQueue<Key> queue,
+            Informer<T> owners,
+            Function<T, PodTemplateSpec> template) {
+        owners.addHandler(
+                Handlers.of(
+                        _ -> {},
+                        (before, after) -> {
+                            ObjectMeta owner = after.getMetadata();
+                            if (!Objects.equals(
+                                    before.getMetadata().getGeneration(), owner.getGeneration())) {
+                                Pod pod =
+                                        new PodBuilder()
+                                                .withMetadata(template.apply(after).getMetadata())
+                                                .editOrNewMetadata()
+                                                .withNamespace(owner.getNamespace())
+                                                .endMetadata()
+                                                .build();
+                                parts.budgetsOf(pod)
+                                        .forEach(budget ->
+                                                queue.add(new Key.Budget(ObjectKey.of(budget))));
+                            }
+                        },
+                        _ -> {}));
     }
 
     /** An owner that appears, perhaps of a new kind, may be the one that a budget has missed. */
