@@ -60,6 +60,7 @@ final class NightlyScriptTest {
                         "fuzz passed",
                         "parsers passed",
                         "apply passed",
+                        "controllers passed",
                         "programs passed",
                         "add-ons passed",
                         "chaos FAILED",
