@@ -49,7 +49,7 @@ public record ResourceType<T extends HasMetadata>(
         if (!namespaced) {
             throw new IllegalArgumentException(resource + " have no namespace: " + namespace);
         }
-        return root + "/namespaces/" + encode(namespace) + "/" + resource;
+        return root + "/namespaces/" + segment(namespace) + "/" + resource;
     }
 
     /**
@@ -64,7 +64,7 @@ public record ResourceType<T extends HasMetadata>(
         if (key.name().isEmpty()) {
             throw new IllegalArgumentException(resource + " without a name");
         }
-        String path = collectionPath(key.namespace()) + "/" + encode(key.name());
+        String path = collectionPath(key.namespace()) + "/" + segment(key.name());
         return subresource.isEmpty() ? path : path + "/" + subresource;
     }
 
@@ -75,6 +75,16 @@ public record ResourceType<T extends HasMetadata>(
         return query.entrySet().stream()
                 .map(entry -> entry.getKey() + "=" + encode(entry.getValue()))
                 .collect(Collectors.joining("&", path + "?", ""));
+    }
+
+    /**
+     * Keeps a name within one segment. Users choose the names in references, and a server decodes a
+     * path before it splits it, so {@code pod/proxy} would be a call of a subresource with this
+     * client's rights. Such a name is encoded twice: no object's name has a percent sign.
+     */
+    private static String segment(String name) {
+        boolean dots = name.equals(".") || name.equals("..");
+        return encode(dots ? name.replace(".", "%2E") : name.replace("/", "%2F"));
     }
 
     private static String encode(String part) {

@@ -5,17 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Namespace;
 import io.trireme.api.codec.Json;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.registry.TestRegistry;
 import io.trireme.client.ApiCall;
+import io.trireme.client.ApiClient;
 import io.trireme.client.ApiResponse;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** A call without a socket passes the same guards as one from outside. */
@@ -56,6 +61,17 @@ class LoopbackTransportTest {
                 new ApiCall("DELETE", "/api/v1/namespaces/default", new TreeMap<>(), new byte[0]);
 
         assertForbidden("this namespace may not be deleted", admin.call(delete));
+    }
+
+    @Test
+    void nameInAReferenceCannotSelectAnotherPath() throws InterruptedException {
+        assertEquals(201, admin.call(post(MAPS)).status());
+        var client = new ApiClient(admin);
+
+        for (String name : List.of("default/status", "default/configmaps/a", "default/", "..")) {
+            assertEquals(Optional.empty(), client.resource(Namespace.class).find("", name), name);
+        }
+        assertEquals(Optional.empty(), client.resource(ConfigMap.class).find("default", "a/"));
     }
 
     @Test
