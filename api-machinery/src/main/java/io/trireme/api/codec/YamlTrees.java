@@ -35,12 +35,15 @@ import java.util.function.ObjIntConsumer;
 import java.util.regex.Pattern;
 
 /**
- * YAML 1.1 to a JSON tree. The values of aliases are copied, up to {@link #ALIASED_NODES_MAX} in a
- * body.
+ * YAML 1.1 to a JSON tree. The values of aliases are copied, up to {@link #ALIASED_NODES_MAX} and
+ * {@link #ALIASED_CHARACTERS_MAX} in a body.
  */
 public final class YamlTrees {
     /** Keeps a few lines of nested aliases from growing to gigabytes. */
     public static final int ALIASED_NODES_MAX = 100_000;
+
+    /** The aliases of a long text share it in the tree, but not in the tree's JSON. */
+    private static final int ALIASED_CHARACTERS_MAX = 8 << 20;
 
     /** The message for a file with several documents. */
     public static final String SECOND_DOCUMENT =
@@ -60,12 +63,14 @@ public final class YamlTrees {
     private ObjIntConsumer<ObjectNode> mappings = (_, _) -> {};
     private int nodes;
     private int aliasedNodes;
+    private long characters;
+    private long aliasedCharacters;
 
     /** The line of the last value that was begun. */
     private int lastLine = 1;
 
-    /** A value and how many values are in it. */
-    private record Built(JsonNode value, int nodes) {}
+    /** A value, how many values are in it, and the length of its scalars. */
+    private record Built(JsonNode value, int nodes, long characters) {}
 
     private YamlTrees(String text) {
         LoaderOptions options = new LoaderOptions();
@@ -219,6 +224,7 @@ public final class YamlTrees {
         }
         String anchor = ((NodeEvent) event).getAnchor();
         int before = nodes++;
+        long charactersBefore = characters;
         if (anchor != null) {
             open.add(anchor);
         }
@@ -234,7 +240,7 @@ public final class YamlTrees {
         }
         if (anchor != null) {
             open.remove(anchor);
-            anchors.put(anchor, new Built(value, nodes - before));
+            anchors.put(anchor, new Built(value, nodes - before, characters - charactersBefore));
         }
         return value;
     }
@@ -249,13 +255,18 @@ public final class YamlTrees {
         }
         aliasedNodes += built.nodes();
         nodes += built.nodes();
-        if (aliasedNodes > ALIASED_NODES_MAX) {
+        aliasedCharacters += built.characters();
+        characters += built.characters();
+        if (aliasedNodes > ALIASED_NODES_MAX || aliasedCharacters > ALIASED_CHARACTERS_MAX) {
             throw malformed("document contains excessive aliasing");
         }
+        // An anchor may hold aliases, so it can be deeper than its text.
+        Json.requireReadable(built.value());
         return built.value().deepCopy();
     }
 
-    private static JsonNode scalar(ScalarEvent scalar) {
+    private JsonNode scalar(ScalarEvent scalar) {
+        characters += scalar.getValue().length();
         String tag = "!".equals(scalar.getTag()) ? null : scalar.getTag();
         return YamlScalars.resolve(tag, scalar.getValue(), scalar.isPlain());
     }

@@ -1,5 +1,6 @@
 package io.trireme.api.patch;
 
+import io.trireme.api.codec.Json;
 import io.trireme.api.text.GoText;
 
 import tools.jackson.databind.JsonNode;
@@ -19,7 +20,7 @@ public final class JsonPatch {
     public static final int OPERATIONS_MAX = 10_000;
 
     /** A copy may multiply the document; beyond this size in characters the patch is refused. */
-    private static final long COPIED_MAX = 100L << 20;
+    private static final long COPIED_MAX = 3L << 20;
 
     private JsonNode document;
     private long copied;
@@ -42,8 +43,8 @@ public final class JsonPatch {
     /**
      * The target after all operations.
      *
-     * @throws io.trireme.api.status.ApiStatusException 400 if the patch is not a list of
-     *     operations, 413 if it is too long, 422 if an operation fails
+     * @throws io.trireme.api.status.ApiStatusException 400 if the patch is not a list of operations
+     *     or nests too deeply, 413 if it is too long, 422 if an operation fails
      */
     public static ObjectNode apply(JsonNode patch, ObjectNode target) {
         return switch (attempt(patch, target)) {
@@ -55,8 +56,8 @@ public final class JsonPatch {
     /**
      * As {@link #apply}, for who has to know why an operation fails.
      *
-     * @throws io.trireme.api.status.ApiStatusException 400 if the patch is not a list of
-     *     operations, 413 if it is too long
+     * @throws io.trireme.api.status.ApiStatusException 400 if the patch is not a list of operations
+     *     or nests too deeply, 413 if it is too long
      */
     public static Outcome attempt(JsonNode patch, ObjectNode target) {
         if (patch.isNull()) {
@@ -85,6 +86,8 @@ public final class JsonPatch {
         } catch (Stop stop) {
             return stop.outcome;
         }
+        // Each operation can nest the document deeper, until a walk overflows the stack.
+        Json.requireReadable(run.document);
         return run.document instanceof ObjectNode result
                 ? new Outcome.Patched(result)
                 : new Outcome.Inapplicable("the result is not an object");
@@ -126,6 +129,7 @@ public final class JsonPatch {
             }
             case "copy" -> {
                 var original = from(operation).require();
+                Json.requireReadable(original);
                 copied += original.toString().length();
                 if (copied > COPIED_MAX) {
                     throw inapplicable("the copies are larger than " + COPIED_MAX + " characters");

@@ -6,8 +6,10 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 
 /**
@@ -35,24 +37,22 @@ public final class TouchedOrder {
 
     /** The object in the order that the operations of a JSON patch leave. */
     public static ObjectNode ofJson(JsonNode operations, ObjectNode patched) {
-        return sorted(patched, reach(operations, ""));
+        var pointers = new TreeSet<String>();
+        for (JsonNode operation : operations) {
+            pointers.add(operation.path("path").asString(""));
+            pointers.add(operation.path("from").asString(""));
+        }
+        return sorted(patched, reach(pointers, "/"));
     }
 
-    private static Reach reach(JsonNode operations, String prefix) {
+    /** The pointers are sorted, so that a field does not cost a pass over all operations. */
+    private static Reach reach(NavigableSet<String> pointers, String prefix) {
         return (field, _) -> {
-            String inside = prefix + "/" + field.replace("~", "~0").replace("/", "~1");
-            boolean reached =
-                    operations
-                            .valueStream()
-                            .anyMatch(operation ->
-                                    goesInto(operation.path("path"), inside)
-                                            || goesInto(operation.path("from"), inside));
-            return reached ? Optional.of(reach(operations, inside)) : Optional.empty();
+            String inside = prefix + field.replace("~", "~0").replace("/", "~1") + "/";
+            return Optional.ofNullable(pointers.ceiling(inside))
+                    .filter(pointer -> pointer.startsWith(inside))
+                    .map(_ -> reach(pointers, inside));
         };
-    }
-
-    private static boolean goesInto(JsonNode pointer, String inside) {
-        return pointer.asString("").startsWith(inside + "/");
     }
 
     private static ObjectNode sorted(ObjectNode object, Reach reach) {

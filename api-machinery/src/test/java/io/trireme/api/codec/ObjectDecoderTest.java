@@ -79,6 +79,20 @@ class ObjectDecoderTest {
     }
 
     @Test
+    void aliasesMultiplyNeitherALongTextNorTheDepth() {
+        String texts = "a: &a [" + "x".repeat(10_000) + "]\nb: [" + "*a,".repeat(40_000) + "]";
+        assertTrue(refusal(utf8(texts), BodyFormat.YAML).contains("excessive aliasing"));
+
+        var nested = new StringBuilder("a0: &a0 x\n");
+        for (int i = 1; i < 20; i++) {
+            nested.append(
+                    "a%d: &a%1$d %s*a%d%s\n".formatted(i, "[".repeat(490), i - 1, "]".repeat(490)));
+        }
+        assertTrue(
+                refusal(utf8(nested.toString()), BodyFormat.YAML).contains("exceeded max depth"));
+    }
+
+    @Test
     void reportedFieldsAreLimited() {
         StringBuilder body = new StringBuilder("{\"kind\":\"ConfigMap\"");
         for (int i = 0; i < 1000; i++) {

@@ -1,9 +1,11 @@
 package io.trireme.api.patch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.trireme.api.codec.Json;
 import io.trireme.api.patch.JsonPatch.Outcome;
+import io.trireme.api.status.ApiStatusException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +15,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 
 /** Why a JSON patch does not apply, in the words that policies and webhooks pass on. */
 class JsonPatchTest {
@@ -57,5 +60,35 @@ class JsonPatchTest {
         assertEquals(
                 new Outcome.TestFailed("testing value /spec/ports/0 failed: test failed"),
                 attempt("{'op': 'test', 'path': '/spec/ports/0', 'value': 81}"));
+    }
+
+    @Test
+    void patchCannotExhaustTheServer() {
+        String doubling = "{'op': 'copy', 'from': '/spec/ports', 'path': '/spec/ports/-'}";
+        assertEquals(
+                new Outcome.Inapplicable("the copies are larger than 3145728 characters"),
+                attempt(times(22, doubling)));
+
+        String test = "{'op': 'test', 'path': '/spec/ports/0', 'value': 80}";
+        assertEquals(413, rejection(times(10_001, test)));
+
+        String deeper =
+                """
+                {'op': 'add', 'path': '/new', 'value': {}},
+                {'op': 'move', 'from': '/spec', 'path': '/new/a'},
+                {'op': 'move', 'from': '/new', 'path': '/spec'}\
+                """;
+        assertEquals(400, rejection(times(3000, deeper)));
+        assertEquals(
+                400,
+                rejection(times(3000, deeper) + ", {'op': 'copy', 'from': '/spec', 'path': '/b'}"));
+    }
+
+    private static String times(int count, String operation) {
+        return String.join(",", Collections.nCopies(count, operation));
+    }
+
+    private static int rejection(String operations) {
+        return assertThrows(ApiStatusException.class, () -> attempt(operations)).status().code();
     }
 }
