@@ -1,6 +1,5 @@
 package io.trireme.apiserver.chain;
 
-import io.trireme.api.GroupResource;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.text.GoDuration;
@@ -52,7 +51,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
     private final ConcurrencyLimit concurrency;
     private final Authorization authorization;
     private final ApiHandler handler;
-    private final Predicate<GroupResource> known;
+    private final Predicate<RequestInfo> isServed;
     private final Predicate<String> passedOn;
     private final RequestDeadlines deadlines;
     private final RequestMetrics metrics;
@@ -67,7 +66,8 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
      * What the chain is made of.
      *
      * @param handler answers what was let through
-     * @param known whether a resource is served; others must not become metric labels
+     * @param isServed whether a resource is served in this version, with this subresource. Other
+     *     names are the client's choice, and must not become metric labels
      * @param passedOn whether another server answers requests for this target (path and query, as
      *     sent), beside those of {@link RequestInfo#isStream}; their bodies are not read here
      */
@@ -78,7 +78,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
             Authorizer authorizer,
             RequestLimits limits,
             ApiHandler handler,
-            Predicate<GroupResource> known,
+            Predicate<RequestInfo> isServed,
             Predicate<String> passedOn,
             LabelledMetrics metrics,
             StatusReplies failures,
@@ -102,7 +102,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         this.concurrency = new ConcurrencyLimit(parts.limits(), parts.metrics());
         this.authorization = new Authorization(parts.authorizer());
         this.handler = parts.handler();
-        this.known = parts.known();
+        this.isServed = parts.isServed();
         this.passedOn = parts.passedOn();
         this.deadlines = new RequestDeadlines(parts.limits().requestMax());
         this.metrics = new RequestMetrics(parts.metrics());
@@ -161,7 +161,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
             target.send(withId(failures.of(e, named(request, id)), id, UnaryOperator.identity()));
             return;
         }
-        boolean served = info.resourceRequest() && known.test(info.groupResource());
+        boolean served = info.resourceRequest() && isServed.test(info);
         int code = 0;
         var audit = auditor.begin(id, request, info);
         boolean bodyPending = false;

@@ -1,6 +1,7 @@
 package io.trireme.apiserver.server;
 
 import io.trireme.api.GroupResource;
+import io.trireme.api.GroupVersion;
 import io.trireme.api.resource.ResourceDefinition;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
@@ -39,6 +40,7 @@ import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -117,7 +119,7 @@ public final class ApiServer implements AutoCloseable {
                                                 labelled, parts.metrics(), parts.metricSources()),
                                 parts.extensions(),
                                 parts.clock()));
-        var known = new FromCatalog<>(parts.catalog(), ApiServer::groupResources);
+        var known = new FromCatalog<>(parts.catalog(), ApiServer::servedPaths);
         this.clientCas = clientCas(config);
         this.certificates = new ClientCertificates(() -> clientCas);
         this.chain =
@@ -129,7 +131,13 @@ public final class ApiServer implements AutoCloseable {
                                 authorizer,
                                 config.limits(),
                                 router,
-                                resource -> known.get().contains(resource),
+                                info ->
+                                        known.get()
+                                                .contains(
+                                                        new ServedPath(
+                                                                info.groupVersion(),
+                                                                info.resource(),
+                                                                info.subresource())),
                                 parts.aggregation()::answers,
                                 labelled,
                                 failures,
@@ -137,7 +145,7 @@ public final class ApiServer implements AutoCloseable {
                                 parts.random()),
                         auditor);
         this.bootstraps =
-                plans(config, known.get(), parts).stream()
+                plans(config, groupResources(parts.catalog().definitions()), parts).stream()
                         .map(plan ->
                                 new PolicyBootstrap(
                                         plan,
@@ -212,6 +220,20 @@ public final class ApiServer implements AutoCloseable {
         return definitions.stream()
                 .map(ResourceDefinition::groupResource)
                 .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private record ServedPath(GroupVersion version, String resource, String subresource) {}
+
+    private static Set<ServedPath> servedPaths(List<ResourceDefinition> definitions) {
+        var paths = new HashSet<ServedPath>();
+        for (var definition : definitions) {
+            var version = definition.kind().groupVersion();
+            paths.add(new ServedPath(version, definition.plural(), ""));
+            for (String subresource : definition.subresources().keySet()) {
+                paths.add(new ServedPath(version, definition.plural(), subresource));
+            }
+        }
+        return paths;
     }
 
     private static boolean rolesLoaded(ApiServerParts parts) {

@@ -1,6 +1,8 @@
 package io.trireme.apiserver.server;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.serving.http.TestPki;
@@ -23,6 +25,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /** Who may do what, and what the server says of itself, over real TLS. */
 final class ApiServerIT {
@@ -240,6 +243,27 @@ final class ApiServerIT {
                 text.contains(
                         "kubernetes_build_info{major=\"1\",minor=\"36\",git_version=\"v1.36."),
                 text);
+    }
+
+    @Test
+    void namesThatAClientInventsBecomeNoMetricLabels() throws Exception {
+        for (String path :
+                List.of(
+                        "/invented",
+                        "/api/v1/invented",
+                        "/api/invented/pods",
+                        "/apis/invented/v1/pods",
+                        "/api/v1/namespaces/a/pods/p/invented")) {
+            assertEquals(401, get(path, "unknown-token").statusCode());
+        }
+        assertEquals(401, get("/api/v1/namespaces/a/pods/p/log", "unknown-token").statusCode());
+
+        // A request is counted after its response.
+        String text =
+                await().until(
+                                () -> get("/metrics", "admin-token").body(),
+                                body -> body.contains("resource=\"pods\",subresource=\"log\""));
+        assertFalse(text.contains("invented"), text);
     }
 
     @Test
