@@ -118,6 +118,11 @@ public final class Upstream {
             if (reply.upgraded()) {
                 requireAsked(request);
                 connection.leaveHttp();
+            } else if (reply.status() < 400 && asksForUpgrade(request)) {
+                // The client would follow a redirect with its credentials, to another pod's exec.
+                throw new UpstreamException(
+                        Reason.BAD_REPLY,
+                        "invalid upgrade response: status code " + reply.status());
             }
             done = true;
             return reply;

@@ -192,6 +192,27 @@ final class TunnelIT {
     }
 
     @Test
+    void nothingReachesAServerAfterItHasRejectedAnUpgrade() throws Exception {
+        var afterwards = new CompletableFuture<Integer>();
+        passing.speaks(peer -> {
+            peer.readHead();
+            peer.writeHead("HTTP/1.1 400 Bad Request", "Content-Length: 2");
+            peer.write("no");
+            afterwards.complete(peer.in().read());
+        });
+        passing.forward(Forwarding::asEndless);
+        try (var socket = passing.wire.socket()) {
+            write(socket, Wire.head("POST /exec HTTP/1.1", UPGRADE));
+            ForwardingServer.readHead(socket.getInputStream());
+            socket.getInputStream().skipNBytes(2);
+
+            write(socket, "GET /pods HT");
+
+            assertEquals(-1, afterwards.get(LIMIT.toSeconds(), TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
     void serverThatStopsEndsItsTunnelsAtOnce() throws Exception {
         var ended = new CountDownLatch(1);
         passing.speaks(peer -> {

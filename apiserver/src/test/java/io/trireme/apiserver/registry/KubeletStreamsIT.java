@@ -150,6 +150,14 @@ final class KubeletStreamsIT {
     }
 
     @Test
+    void containerNameCannotLeadToTheLogOfAnotherPod() throws Exception {
+        var reply = get(PODS + "/broken/log?container=../p/c");
+
+        assertEquals(400, reply.statusCode());
+        assertTrue(reply.body().contains("is not valid for pod broken"), reply.body());
+    }
+
+    @Test
     void followedLogEndsWithItsReader() throws Exception {
         try (var client = client()) {
             var reply =
@@ -263,18 +271,8 @@ final class KubeletStreamsIT {
     /** A WebSocket begins with GET, and must not be a way round the right to create. */
     @Test
     void whoMayOnlyGetMayNotRunCommands() throws Exception {
-        var failure =
-                assertThrows(
-                        ExecutionException.class,
-                        () ->
-                                terminal(
-                                                "alice",
-                                                PODS + "/p/exec?command=ls&stdout=true",
-                                                "v5.channel.k8s.io",
-                                                new TerminalChannels())
-                                        .get());
-        var refused = (WebSocketHandshakeException) failure.getCause();
-        assertEquals(403, refused.getResponse().statusCode());
+        assertEquals(
+                403, failedUpgrade("alice", PODS + "/p/exec?command=ls&stdout=true").statusCode());
         try (var client = client()) {
             var log =
                     HttpRequest.newBuilder(uri("https", PODS + "/p/log"))
@@ -283,6 +281,50 @@ final class KubeletStreamsIT {
                             .build();
             assertEquals(200, client.send(log, BodyHandlers.ofString()).statusCode());
         }
+    }
+
+    @Test
+    void getOnTheProxyOfANodeRunsNoCommands() throws Exception {
+        String rbac = "/apis/rbac.authorization.k8s.io/v1/";
+        server.create(
+                rbac + "clusterroles",
+                """
+                {"metadata":{"name":"scraper"},
+                 "rules":[{"apiGroups":[""],"verbs":["get"],"resources":["nodes/proxy"]}]}
+                """);
+        server.create(
+                rbac + "clusterrolebindings",
+                """
+                {"metadata":{"name":"scraper"},
+                 "roleRef":{"apiGroup":"rbac.authorization.k8s.io","kind":"ClusterRole","name":"scraper"},
+                 "subjects":[{"kind":"User","apiGroup":"rbac.authorization.k8s.io","name":"alice"}]}
+                """);
+        String proxy = "/api/v1/nodes/n1/proxy";
+        var health = request(proxy + "/healthz").setHeader("Authorization", "Bearer alice").build();
+        try (var client = client()) {
+            await().atMost(LIMIT)
+                    .until(() ->
+                            client.send(health, BodyHandlers.discarding()).statusCode() == 200);
+        }
+
+        assertEquals(
+                403,
+                failedUpgrade("alice", proxy + "/exec/default/p/c?command=ls&output=1")
+                        .statusCode());
+    }
+
+    @Test
+    void kubeletCannotRedirectAStream() {
+        var response = failedUpgrade("admin", "/api/v1/nodes/n1/proxy/moved");
+
+        assertEquals(500, response.statusCode());
+        assertEquals(Optional.empty(), response.headers().firstValue("Location"));
+    }
+
+    private static HttpResponse<?> failedUpgrade(String user, String target) {
+        var opening = terminal(user, target, "v5.channel.k8s.io", new TerminalChannels());
+        var failure = assertThrows(ExecutionException.class, opening::get);
+        return ((WebSocketHandshakeException) failure.getCause()).getResponse();
     }
 
     @Test

@@ -27,6 +27,7 @@ public final class Connects {
 
     private final PodStreams streams;
     private final Proxies proxies;
+    private final Authorizer authorizer;
 
     public Connects(
             Upstream upstream,
@@ -35,6 +36,7 @@ public final class Connects {
             ObjectReader objects,
             ServiceEndpoints endpoints,
             Authorizer authorizer) {
+        this.authorizer = authorizer;
         var kubelets = new Kubelets(config, live);
         this.streams = new PodStreams(upstream, kubelets, live, authorizer);
         var services = new ServiceBackends(objects, endpoints);
@@ -53,7 +55,13 @@ public final class Connects {
             throws InterruptedException {
         return switch (info.subresource()) {
             case "log" -> streams.log(request, info);
-            case "proxy" -> proxies.reply(request, info);
+            case "proxy" -> {
+                // The kubelet sees this server as the caller, so it would allow an exec.
+                if (info.resource().equals("nodes") && Upstream.asksForUpgrade(request)) {
+                    PodStreams.requireCreate(authorizer, info, user);
+                }
+                yield proxies.reply(request, info);
+            }
             case String _ -> streams.stream(request, info, user);
         };
     }

@@ -134,7 +134,7 @@ final class PodStreams {
                     case String verb ->
                             StreamQueries.terminal(request.query(), verb.equals("exec"));
                 };
-        requireCreate(info, user);
+        requireCreate(authorizer, info, user);
         var pod = pod(info);
         String path =
                 info.subresource().equals("portforward")
@@ -155,13 +155,14 @@ final class PodStreams {
     }
 
     /** A WebSocket begins with GET, but who may only read must not run commands. */
-    private void requireCreate(RequestInfo info, User user) {
+    static void requireCreate(Authorizer authorizer, RequestInfo info, User user) {
         if (info.verb().equals("create")) {
             return;
         }
         var decision = authorizer.decide(Attributes.of(info, user).withVerb("create"));
         if (!decision.allowed()) {
-            throw Failures.forbidden(PODS, info.name(), decision.reason(), List.of());
+            throw Failures.forbidden(
+                    info.groupResource(), info.name(), decision.reason(), List.of());
         }
     }
 
