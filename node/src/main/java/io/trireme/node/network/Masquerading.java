@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * The nftables table that masquerades traffic from this node's pods to outside the cluster. It also
- * holds the {@link TunnelFilter}, which needs its sets.
+ * holds the {@link TunnelFilter}, which needs its sets, and keeps pods from the node's loopback
+ * addresses: the portmap plugin turns {@code route_localnet} on for the first host port.
  */
 final class Masquerading {
     private static final String TABLE = "inet trireme-network";
@@ -48,6 +49,12 @@ final class Masquerading {
                         add table %1$s
                         flush table %1$s
                         add chain %1$s postrouting { type nat hook postrouting priority 110; }
+                        add chain %1$s loopback
+                        add rule %1$s loopback ct state established,related accept
+                        add rule %1$s loopback ct status dnat accept
+                        add rule %1$s loopback drop
+                        add chain %1$s loopback-input { type filter hook input priority -10; }
+                        add rule %1$s loopback-input ip daddr 127.0.0.0/8 iif != "lo" goto loopback
                         """
                                 .formatted(TABLE));
         for (IpPrefix local : plan.self().podRanges()) {

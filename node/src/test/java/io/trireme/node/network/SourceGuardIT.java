@@ -160,6 +160,28 @@ final class SourceGuardIT {
     }
 
     @Test
+    void hostPortDoesNotOpenTheNodesLoopbackAddressesToPods() throws Exception {
+        cluster.pod("mapped", node, 18080);
+        a.sysctl("ipv4/conf/eth0/route_localnet", 1);
+        a.namespace().ip("route add 127.0.0.9/32 via 10.244.1.1 table local");
+
+        assertEquals("mapped", node.tcp("127.0.0.1", 18080).server());
+        assertThrows(
+                SocketTimeoutException.class,
+                () -> a.tcp("127.0.0.9", TestHost.PORT, TestHost.SHORT));
+
+        node.namespace().run("nft", "flush chain inet trireme-network loopback");
+        assertEquals(node.name(), a.tcp("127.0.0.9", TestHost.PORT).server());
+    }
+
+    @Test
+    void nodeIgnoresTheRouterAdvertisementsOfPods() throws Exception {
+        assertEquals(
+                "0",
+                node.namespace().run("cat", "/proc/sys/net/ipv6/conf/trireme0/accept_ra").strip());
+    }
+
+    @Test
     void nodesUnwrapOnlyTheVxlanPacketsOfNodes() throws Exception {
         TestHost neighbor = cluster.pod("neighbor", cluster.node(2));
         String inner = "10.244.3.99";
