@@ -52,11 +52,14 @@ final class DiskSurvey {
         return volumes;
     }
 
-    /** The sum of the writable layers, all logs, and the volumes on the node's disk. */
+    /**
+     * The sum of the writable layers, all logs, the hosts file and the volumes on the node's disk.
+     */
     Optional<FsStats> findEphemeralStorage(Pod pod, List<ContainerStats> containers) {
         var parts = new ArrayList<FsStats>();
         containers.forEach(container -> container.rootfs().ifPresent(parts::add));
         find(directories.logs(pod)).ifPresent(parts::add);
+        find(directories.files(pod)).ifPresent(parts::add);
         pod.getSpec().getVolumes().stream()
                 .filter(DiskSurvey::isOnNodeDisk)
                 .forEach(volume -> findUsage(pod, volume).ifPresent(parts::add));

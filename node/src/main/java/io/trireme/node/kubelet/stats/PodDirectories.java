@@ -12,6 +12,9 @@ public interface PodDirectories {
     /** The directory that has one subdirectory of logs per container. */
     Path logs(Pod pod);
 
+    /** The directory of {@code /etc/hosts} and the termination logs, which containers can write. */
+    Path files(Pod pod);
+
     /** The directory of an emptyDir, or of a volume whose contents the kubelet writes. */
     Optional<Path> findVolume(Pod pod, Volume volume);
 

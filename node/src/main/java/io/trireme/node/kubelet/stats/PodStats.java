@@ -10,7 +10,8 @@ import java.util.OptionalLong;
  *
  * @param containers those that are running
  * @param cpu of the pod's cgroup, as is {@code memory}
- * @param ephemeralStorage the sum of writable layers, logs and the volumes on the node's disk
+ * @param ephemeralStorage the sum of writable layers, logs, the hosts file and the volumes on the
+ *     node's disk
  */
 public record PodStats(
         String namespace,

@@ -145,7 +145,7 @@ final class PodFiles {
         }
     }
 
-    private Path directory(Pod pod) {
+    Path directory(Pod pod) {
         return root.resolve(pod.getMetadata().getUid());
     }
 

@@ -18,6 +18,11 @@ record WorkerDirectories(WorkerParts parts) implements PodDirectories {
     }
 
     @Override
+    public Path files(Pod pod) {
+        return parts.files().directory(pod);
+    }
+
+    @Override
     public Optional<Path> findVolume(Pod pod, Volume volume) {
         return VolumePaths.findOwn(parts.config().rootDirectory().resolve("pods"), pod, volume);
     }

@@ -207,6 +207,11 @@ final class FakeMachine implements PodDirectories, AutoCloseable {
     }
 
     @Override
+    public Path files(Pod pod) {
+        return root.resolve("files");
+    }
+
+    @Override
     public Optional<Path> findVolume(Pod pod, Volume volume) {
         return Optional.of(root.resolve("volumes").resolve(volume.getName()));
     }

@@ -203,6 +203,7 @@ final class StatsEndpointsTest {
             sparse.setLength(100L * mebibyte);
         }
         machine.write("logs/main/0.log", "x".repeat(mebibyte));
+        machine.write("files/etc-hosts", "x".repeat(2 * mebibyte));
         machine.write("volumes/shm/data", "x".repeat(8 * mebibyte));
         await().untilAsserted(() -> {
             var pod = summary("").at("/pods/0");
@@ -210,7 +211,7 @@ final class StatsEndpointsTest {
             assertEquals(2, pod.at("/volume/1/usedBytes").asLong(0) / mebibyte);
             assertEquals(4, pod.at("/volume/1/inodesUsed").asLong(0));
             assertEquals(1, pod.at("/containers/0/logs/usedBytes").asLong(0) / mebibyte);
-            assertEquals(3, pod.at("/ephemeral-storage/usedBytes").asLong(0) / mebibyte);
+            assertEquals(5, pod.at("/ephemeral-storage/usedBytes").asLong(0) / mebibyte);
         });
     }
 }
