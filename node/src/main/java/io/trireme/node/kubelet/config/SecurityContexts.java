@@ -124,14 +124,18 @@ final class SecurityContexts {
         boolean named = chosen.isEmpty() && !image.getUsername().isEmpty();
         long uid = chosen.orElse(image.getUid().getValue());
         if (either(own.getRunAsNonRoot(), shared.getRunAsNonRoot()).orElse(false)
-                && (named || uid == 0)) {
+                && (named || uid <= 0 || uid > Integer.MAX_VALUE)) {
             String problem =
                     chosen.isPresent()
                             ? "container's runAsUser breaks non-root policy"
                             : named
                                     ? "container has runAsNonRoot and image has non-numeric user (%s), cannot verify user is non-root"
                                             .formatted(image.getUsername())
-                                    : "container has runAsNonRoot and image will run as root";
+                                    : uid == 0
+                                            ? "container has runAsNonRoot and image will run as root"
+                                            // A runtime keeps 32 bits of it, which may all be 0.
+                                            : "container has runAsNonRoot and image has an invalid user id (%d)"
+                                                    .formatted(uid);
             throw new ContainerConfigException(
                     "%s (pod: \"%s\", container: %s)"
                             .formatted(problem, PodNames.describe(pod), container.getName()));
@@ -176,7 +180,15 @@ final class SecurityContexts {
 
     private static Cri.SecurityProfile seccomp(SeccompProfile profile, Path directory) {
         String file = profile.getLocalhostProfile();
-        return profile(profile.getType(), file == null ? "" : directory + "/" + file);
+        if (!profile.getType().equals("Localhost")) {
+            return profile(profile.getType(), "");
+        }
+        if (file == null || file.isEmpty()) {
+            // A runtime may take a missing profile for no confinement.
+            throw new ContainerConfigException(
+                    "localhostProfile must be set if seccompProfile type is Localhost");
+        }
+        return profile("Localhost", directory + "/" + file);
     }
 
     private static Cri.SecurityProfile profile(String type, String localhostReference) {

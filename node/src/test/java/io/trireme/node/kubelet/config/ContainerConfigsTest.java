@@ -93,6 +93,11 @@ class ContainerConfigsTest {
                         .getMessage());
         var named = ROOT_IMAGE.toBuilder().setUsername("app").build();
         assertThrows(ContainerConfigException.class, () -> config(spec, named));
+        var wrapping =
+                ROOT_IMAGE.toBuilder()
+                        .setUid(Cri.Int64Value.newBuilder().setValue(1L << 32))
+                        .build();
+        assertThrows(ContainerConfigException.class, () -> config(spec, wrapping));
         var numbered =
                 ROOT_IMAGE.toBuilder().setUid(Cri.Int64Value.newBuilder().setValue(7)).build();
         assertEquals(
@@ -121,5 +126,29 @@ class ContainerConfigsTest {
                 PodContainer.of(pod).stream()
                         .map(one -> (int) configs.resources(pod, one.spec()).getOomScoreAdj())
                         .toList());
+    }
+
+    @Test
+    void containerRunsAsItsImagesUser() {
+        String spec = "{'containers':[{'name':'a','image':'i'}]}";
+        var numbered =
+                ROOT_IMAGE.toBuilder().setUid(Cri.Int64Value.newBuilder().setValue(7)).build();
+        var named = ROOT_IMAGE.toBuilder().setUsername("app").build();
+
+        assertEquals(
+                7,
+                config(spec, numbered).getLinux().getSecurityContext().getRunAsUser().getValue());
+        assertEquals("app", config(spec, named).getLinux().getSecurityContext().getRunAsUsername());
+    }
+
+    @Test
+    void localSeccompProfileWithoutANameIsRejected() {
+        String spec =
+                """
+                {'securityContext':{'seccompProfile':{'type':'Localhost','localhostProfile':''}},
+                 'containers':[{'name':'a','image':'i'}]}\
+                """;
+
+        assertThrows(ContainerConfigException.class, () -> config(spec, ROOT_IMAGE));
     }
 }
