@@ -63,10 +63,17 @@ class DataFolderIT {
     }
 
     @Test
-    void noOtherUserMayEnterANewFolder() throws IOException {
+    void noOtherUserMayEnterTheFolder() throws IOException {
         StoreConfig config = writeSome(1);
         assertEquals(
                 "rwx------",
+                PosixFilePermissions.toString(Files.getPosixFilePermissions(config.dataFolder())));
+
+        Files.setPosixFilePermissions(
+                config.dataFolder(), PosixFilePermissions.fromString("rwxr-xr-x"));
+        var _ = DataFolder.open(config);
+        assertEquals(
+                "rwxr-x---",
                 PosixFilePermissions.toString(Files.getPosixFilePermissions(config.dataFolder())));
     }
 

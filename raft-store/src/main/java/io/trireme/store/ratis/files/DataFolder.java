@@ -5,6 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.ratis.config.StoreConfig;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -16,6 +19,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,6 +33,7 @@ import java.util.stream.Stream;
  * intact.
  */
 public final class DataFolder {
+    private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
     private static final String IDENTITY = "member";
     private static final String CLUSTER = "cluster ";
     private static final String MEMBER = "member ";
@@ -62,6 +67,7 @@ public final class DataFolder {
             if (Files.notExists(identity)) {
                 folder.requireEmpty();
                 syncParents(folder.root);
+                folder.closeToOthers();
                 folder.claim(folder.identityOf(config));
                 return folder;
             }
@@ -77,11 +83,28 @@ public final class DataFolder {
                 throw new DataFolderException(Files.readString(folder.file(RETIRED)).strip());
             }
             folder.requireServable();
+            folder.closeToOthers();
         } catch (IOException e) {
             throw new DataFolderException(
                     "data directory " + folder.root + " cannot be used: " + e, e);
         }
         return folder;
+    }
+
+    /** A directory that already existed, such as a mount point, may be open to every user. */
+    private void closeToOthers() throws IOException {
+        var permissions = new HashSet<>(Files.getPosixFilePermissions(root));
+        if (permissions.removeAll(PosixFilePermissions.fromString("------rwx"))) {
+            try {
+                Files.setPosixFilePermissions(root, permissions);
+            } catch (IOException e) {
+                // Only its owner may change it.
+                LOG.atWarn()
+                        .addKeyValue("directory", root)
+                        .addKeyValue("reason", e.getMessage())
+                        .log("other users can read the data directory");
+            }
+        }
     }
 
     /** A member's folder, to look at; nothing is made. */
