@@ -161,7 +161,11 @@ final class Access {
 
     /** As {@link #refusal} for this call's caller. */
     void require(Rule rule) {
-        refusal(caller(), rule).ifPresent(Access::deny);
+        require(caller(), rule);
+    }
+
+    void require(Caller caller, Rule rule) {
+        refusal(caller, rule).ifPresent(Access::deny);
     }
 
     /** By what this member knows, after a read of what it had to know all for. */

@@ -8,6 +8,7 @@ import io.trireme.store.Store;
 import io.trireme.store.StoreException;
 import io.trireme.store.TransactionOutcome;
 import io.trireme.store.TransactionOutcome.OperationResult;
+import io.trireme.store.auth.AccessCheck;
 import io.trireme.store.etcd.wire.CompactionRequest;
 import io.trireme.store.etcd.wire.CompactionResponse;
 import io.trireme.store.etcd.wire.DeleteRangeRequest;
@@ -109,6 +110,7 @@ final class KvService extends KVGrpc.KVImplBase {
     }
 
     private void compact(CompactionRequest request) {
+        access.requireCurrently(AccessCheck::root);
         if (request.getRevision() < 0) {
             throw EtcdErrors.compacted();
         }

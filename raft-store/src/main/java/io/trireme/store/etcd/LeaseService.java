@@ -8,8 +8,7 @@ import io.trireme.store.LeaseOutcome;
 import io.trireme.store.Leases;
 import io.trireme.store.Leases.LeaseStatus;
 import io.trireme.store.Store;
-import io.trireme.store.auth.AccessCheck;
-import io.trireme.store.auth.GuardedWrites;
+import io.trireme.store.auth.Caller;
 import io.trireme.store.auth.Need;
 import io.trireme.store.etcd.wire.LeaseGrantRequest;
 import io.trireme.store.etcd.wire.LeaseGrantResponse;
@@ -95,7 +94,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         private final PacedCall pace;
 
         /** Of the first request; a token may be too old for a new one while the stream lasts. */
-        private Optional<GuardedWrites> writes = Optional.empty();
+        private Optional<Caller> caller = Optional.empty();
 
         KeepAlive(StreamObserver<LeaseKeepAliveResponse> responses) {
             this.responses = responses;
@@ -106,10 +105,10 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         public void onNext(LeaseKeepAliveRequest request) {
             LeaseKeepAliveResponse response;
             try {
-                if (writes.isEmpty()) {
-                    writes = Optional.of(access.writes());
+                if (caller.isEmpty()) {
+                    caller = Optional.of(access.caller());
                 }
-                response = renew(writes.get(), request.getID());
+                response = renew(caller.get(), new LeaseId(request.getID()));
             } catch (RuntimeException e) {
                 responses.onError(Calls.error(e));
                 return;
@@ -128,9 +127,15 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         }
     }
 
-    private LeaseKeepAliveResponse renew(GuardedWrites writes, long id) {
-        var response = LeaseKeepAliveResponse.newBuilder().setID(id);
-        if (writes.renewLease(new LeaseId(id)) instanceof LeaseOutcome.Granted(_, long ttl)) {
+    /**
+     * The keys are checked here and not where the command is applied, because members of every
+     * version must decide a command alike.
+     */
+    private LeaseKeepAliveResponse renew(Caller caller, LeaseId id) {
+        access.require(
+                caller, check -> check.keys(() -> keys(id).stream().map(Need::write).toList()));
+        var response = LeaseKeepAliveResponse.newBuilder().setID(id.value());
+        if (access.writes(caller).renewLease(id) instanceof LeaseOutcome.Granted(_, long ttl)) {
             response.setTTL(ttl);
         }
         return response.setHeader(headers.latest()).build();
@@ -160,11 +165,15 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
                 });
     }
 
+    private List<Bytes> keys(LeaseId id) {
+        return store.leases().find(id).map(LeaseStatus::keys).orElse(List.of());
+    }
+
     private static List<Need> readable(List<Bytes> keys) {
         return keys.stream().map(KeyRange::single).map(Need::read).toList();
     }
 
-    /** For every user: a lease's number is no right. */
+    /** As in etcd, the caller must be allowed to read the keys of all leases. */
     @Override
     public void leaseLeases(
             LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> caller) {
@@ -173,7 +182,12 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
                 () -> {
                     var response = LeaseLeasesResponse.newBuilder();
                     List<LeaseId> leases = store.leases().all();
-                    access.requireHere(AccessCheck::known);
+                    access.requireHere(check ->
+                            check.granted(grants ->
+                                    leases.stream()
+                                            .allMatch(id ->
+                                                    readable(keys(id)).stream()
+                                                            .allMatch(grants::allow))));
                     leases.forEach(lease -> response.addLeasesBuilder().setID(lease.value()));
                     return response.setHeader(headers.latest()).build();
                 });

@@ -37,7 +37,16 @@ final class Logins {
         }
         Optional<AuthUser> user = state.findUser(name);
         if (!passwords.match(password, user.flatMap(AuthUser::passwordHash))) {
-            LOG.atWarn().addKeyValue("user", name).log("authentication failed: wrong password");
+            String reason =
+                    user.map(found ->
+                                    found.passwordHash().isEmpty()
+                                            ? "the user has no password"
+                                            : "wrong password")
+                            .orElse("unknown user");
+            LOG.atWarn()
+                    .addKeyValue("user", name)
+                    .addKeyValue("reason", reason)
+                    .log("authentication failed");
             throw user.isPresent() && user.get().passwordHash().isEmpty()
                     ? AuthErrors.noPasswordUser()
                     : AuthErrors.authenticationFailed();

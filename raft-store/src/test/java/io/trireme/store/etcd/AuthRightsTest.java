@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.CallOptions;
+import io.grpc.stub.ClientCalls;
 import io.trireme.store.Bytes;
 import io.trireme.store.LeaseId;
 import io.trireme.store.Operation;
@@ -13,12 +15,14 @@ import io.trireme.store.Transaction;
 import io.trireme.store.etcd.wire.AlarmRequest;
 import io.trireme.store.etcd.wire.AuthRoleRevokePermissionRequest;
 import io.trireme.store.etcd.wire.ClusterGrpc;
+import io.trireme.store.etcd.wire.CompactionRequest;
 import io.trireme.store.etcd.wire.Compare;
 import io.trireme.store.etcd.wire.DefragmentRequest;
 import io.trireme.store.etcd.wire.DeleteRangeRequest;
 import io.trireme.store.etcd.wire.HashRequest;
 import io.trireme.store.etcd.wire.LeaseGrantRequest;
 import io.trireme.store.etcd.wire.LeaseGrpc;
+import io.trireme.store.etcd.wire.LeaseKeepAliveRequest;
 import io.trireme.store.etcd.wire.LeaseLeasesRequest;
 import io.trireme.store.etcd.wire.LeaseRevokeRequest;
 import io.trireme.store.etcd.wire.LeaseTimeToLiveRequest;
@@ -48,6 +52,7 @@ class AuthRightsTest extends DoorWithUsers {
         assertDenied(() -> mine.put(put("b")));
         assertDenied(() -> mine.range(range("w", "")));
         assertDenied(() -> mine.range(range("b", "\0")));
+        assertEquals(0, mine.range(range("b", "")).getCount(), "an empty end is not an open end");
         assertDenied(() -> mine.range(range("w", "").toBuilder().setSerializable(true).build()));
         assertDenied(() -> mine.put(put("w").toBuilder().setPrevKv(true).build()));
         mine.put(put("/a/x").toBuilder().setPrevKv(true).build());
@@ -78,6 +83,10 @@ class AuthRightsTest extends DoorWithUsers {
                         .setRequestDeleteRange(
                                 DeleteRangeRequest.newBuilder().setKey(text("w")).setPrevKv(true));
         assertDenied(() -> mine.txn(TxnRequest.newBuilder().addSuccess(shown).build()));
+        var previous = RequestOp.newBuilder().setRequestPut(put("w").toBuilder().setPrevKv(true));
+        var nested =
+                RequestOp.newBuilder().setRequestTxn(TxnRequest.newBuilder().addSuccess(previous));
+        assertDenied(() -> mine.txn(TxnRequest.newBuilder().addSuccess(nested).build()));
         mine.txn(
                 TxnRequest.newBuilder()
                         .addCompare(compare.setKey(text("b1")))
@@ -117,6 +126,12 @@ class AuthRightsTest extends DoorWithUsers {
         assertDenied(() -> mine.hash(HashRequest.getDefaultInstance()));
         assertDenied(() -> mine.moveLeader(MoveLeaderRequest.getDefaultInstance()));
         assertDenied(() -> mine.snapshot(SnapshotRequest.getDefaultInstance()).next());
+        var compaction =
+                CompactionRequest.newBuilder()
+                        .setRevision(kvOf(token).put(put("w")).getHeader().getRevision())
+                        .build();
+        assertDenied(() -> kvOf(token).compact(compaction));
+        kvOf(token("root", "rootpw")).compact(compaction);
         mine.status(StatusRequest.getDefaultInstance());
         mine.alarm(AlarmRequest.getDefaultInstance());
         var cluster = ClusterGrpc.newBlockingStub(door.channel(token));
@@ -147,6 +162,8 @@ class AuthRightsTest extends DoorWithUsers {
         mine.leaseGrant(grant);
         var ask = LeaseTimeToLiveRequest.newBuilder().setID(7);
         mine.leaseTimeToLive(ask.setKeys(true).build());
+        assertEquals(1, mine.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesCount());
+        assertEquals(600, renew(token("u", "pw"), 7));
         door.store()
                 .commit(
                         new Transaction(
@@ -161,12 +178,23 @@ class AuthRightsTest extends DoorWithUsers {
         mine.leaseTimeToLive(ask.setKeys(false).build());
         assertNobody(() -> nobody.leaseTimeToLive(ask.build()));
         assertNobody(() -> nobody.leaseLeases(LeaseLeasesRequest.getDefaultInstance()));
-        assertEquals(1, mine.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesCount());
+        assertDenied(() -> mine.leaseLeases(LeaseLeasesRequest.getDefaultInstance()));
+        assertDenied(() -> renew(token("u", "pw"), 7));
+        assertEquals(600, renew(token("root", "rootpw"), 7));
         var revoke = LeaseRevokeRequest.newBuilder().setID(7).build();
         assertDenied(() -> mine.leaseRevoke(revoke));
         assertDenied(() -> kvOf(token("u", "pw")).put(put("/a/x").toBuilder().setLease(7).build()));
         LeaseGrpc.newBlockingStub(door.channel(token("root", "rootpw"))).leaseRevoke(revoke);
         assertFalse(exists("z"));
+    }
+
+    /** Returns the new time to live. */
+    private long renew(String token, long lease) {
+        var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+        var call =
+                door.channel(token)
+                        .newCall(LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT);
+        return ClientCalls.blockingUnaryCall(call, request).getTTL();
     }
 
     @Test
@@ -178,6 +206,7 @@ class AuthRightsTest extends DoorWithUsers {
         assertTrue(refused.getCanceled());
         assertEquals(
                 "rpc error: code = PermissionDenied desc = " + DENIED, refused.getCancelReason());
+        assertTrue(watch.create(WatchClient.watch("b1").setRangeEnd(text("\0"))).getCanceled());
         assertFalse(watch.create(WatchClient.watch("b1")).getCanceled());
         door.store().commit(Transaction.put(Bytes.utf8("b1"), Bytes.EMPTY));
         assertEquals(1, watch.next().getEventsCount());

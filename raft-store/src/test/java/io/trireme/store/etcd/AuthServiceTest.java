@@ -8,7 +8,13 @@ import static io.trireme.store.etcd.Refused.assertRefused;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+
+import io.grpc.StatusRuntimeException;
 import io.trireme.store.etcd.wire.AuthDisableRequest;
 import io.trireme.store.etcd.wire.AuthRoleGetRequest;
 import io.trireme.store.etcd.wire.AuthRoleGrantPermissionRequest;
@@ -21,6 +27,7 @@ import io.trireme.store.etcd.wire.KVGrpc;
 import io.trireme.store.etcd.wire.Permission;
 
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 import java.util.List;
 
@@ -38,6 +45,29 @@ class AuthServiceTest extends DoorWithUsers {
         assertEquals(
                 List.of("np", "root", "u"),
                 auth.userList(AuthUserListRequest.getDefaultInstance()).getUsersList());
+    }
+
+    @Test
+    void failedLoginIsLoggedWithItsReasonAndWithoutThePassword() {
+        enable();
+        var logger = (Logger) LoggerFactory.getLogger(Logins.class);
+        var events = new ListAppender<ILoggingEvent>();
+        events.start();
+        logger.addAppender(events);
+        try {
+            for (String user : List.of("u", "np", "nobody")) {
+                assertThrows(StatusRuntimeException.class, () -> token(user, "secret"));
+            }
+        } finally {
+            logger.detachAppender(events);
+        }
+
+        assertEquals(
+                List.of(
+                        "[user=\"u\", reason=\"wrong password\"]",
+                        "[user=\"np\", reason=\"the user has no password\"]",
+                        "[user=\"nobody\", reason=\"unknown user\"]"),
+                events.list.stream().map(event -> event.getKeyValuePairs().toString()).toList());
     }
 
     @Test
