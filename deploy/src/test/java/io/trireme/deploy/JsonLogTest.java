@@ -1,6 +1,7 @@
 package io.trireme.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -45,6 +46,22 @@ final class JsonLogTest {
         assertEquals("it \"failed\" twice", json.path("formattedMessage").asString());
         assertEquals("a/b", json.at("/kvpList/0/pod").asString());
         assertTrue(json.at("/throwable/stepArray").size() > 0, line);
+        context.stop();
+    }
+
+    /** At DEBUG they log whole frames, with tokens and passwords. */
+    @Test
+    void debugLevelLeavesTheNetworkLibrariesQuiet() throws Exception {
+        var context = new LoggerContext();
+        context.putProperty("trireme.log.level", "DEBUG");
+        var configurator = new JoranConfigurator();
+        configurator.setContext(context);
+        configurator.doConfigure(JsonLogTest.class.getResource("/logback-json.xml"));
+
+        assertTrue(context.getLogger("io.trireme.store").isDebugEnabled());
+        for (String library : List.of("io.netty", "io.grpc", "org.apache.ratis")) {
+            assertFalse(context.getLogger(library).isDebugEnabled(), library);
+        }
         context.stop();
     }
 }

@@ -257,6 +257,10 @@ final class ServerConfigTest {
         String retention = "--auto-compaction-retention=";
         assertTrue(refusal(GOOD, mode + "hourly").contains("must be periodic or revision"));
         assertTrue(refusal(GOOD, retention + "1000").contains("duration such as"));
+        assertTrue(refusal(GOOD, retention + "-1h").contains("auto-compaction-retention"));
+        assertTrue(
+                refusal(GOOD, mode + "revision", retention + "-1")
+                        .contains("auto-compaction-retention"));
         assertTrue(refusal(GOOD, retention + "500ms").contains("at least 1s"));
         assertTrue(refusal(GOOD, retention + "999999999h").contains("at most 8760h"));
         assertTrue(

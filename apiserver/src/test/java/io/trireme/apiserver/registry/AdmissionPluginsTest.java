@@ -95,6 +95,18 @@ final class AdmissionPluginsTest {
                 api.patch(
                         PODS + "/p/ephemeralcontainers",
                         "{'spec': {'ephemeralContainers': " + container + "}}"));
+        String whole =
+                "[{'name': 'x', 'image': 'i', 'envFrom': [{'secretRef': {'name': 'other'}}]}]";
+        assertDenied(
+                403,
+                "init container x with envFrom referencing " + unlisted,
+                api.post(PODS, pod("q", narrow + "'initContainers': " + whole)));
+        assertDenied(
+                403,
+                "ephemeral container x with envFrom referencing " + unlisted,
+                api.patch(
+                        PODS + "/p/ephemeralcontainers",
+                        "{'spec': {'ephemeralContainers': " + whole + "}}"));
     }
 
     @Test

@@ -155,6 +155,30 @@ final class AdmissionWebhooksTest {
     }
 
     @Test
+    void webhookSeesANodeBeforeAndAfterAPatch() throws Exception {
+        var node =
+                registry.call(
+                        "POST",
+                        "/api/v1/nodes",
+                        """
+                        {"metadata": {"name": "n", "labels": {"a": "b"}},
+                         "spec": {"taints": [{"key": "k", "effect": "NoSchedule"}]}}
+                        """);
+        register(VALIDATING, "nodes", "");
+
+        var changed =
+                registry.patch(
+                        "merge",
+                        "/api/v1/nodes/n",
+                        "{\"metadata\": {\"labels\": null}, \"spec\": {\"taints\": null}}");
+
+        assertEquals(200, changed.status(), changed::body);
+        var request = webhook.reviews.getFirst().path("request");
+        assertEquals(node.json(), request.path("oldObject"));
+        assertTrue(request.at("/object/spec/taints").isMissingNode(), request::toString);
+    }
+
+    @Test
     void webhookSeesWhoDeletesWhat() throws Exception {
         create("a");
         register(VALIDATING, "configmaps", "");

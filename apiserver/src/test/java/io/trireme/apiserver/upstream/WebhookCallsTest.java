@@ -177,6 +177,15 @@ final class WebhookCallsTest {
     }
 
     @Test
+    void redirectIsNotFollowed() {
+        serve("HTTP/1.1 307 Moved\r\nLocation: /other\r\nContent-Length: 0\r\n\r\n", true);
+
+        String message = refusal();
+
+        assertTrue(message.contains("307"), message);
+    }
+
+    @Test
     void answersThatAreNoneEndTheCall() {
         for (var answer :
                 new String[] {

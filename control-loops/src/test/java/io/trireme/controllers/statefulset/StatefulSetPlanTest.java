@@ -5,8 +5,13 @@ import static io.trireme.controllers.statefulset.StatefulSetCase.NOW;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
+import io.trireme.client.json.ObjectCodec;
+import io.trireme.controllers.history.TemplateData;
 import io.trireme.controllers.statefulset.PodWork.AwaitClaim;
 import io.trireme.controllers.statefulset.PodWork.CreateClaim;
 import io.trireme.controllers.statefulset.PodWork.CreatePod;
@@ -52,6 +57,27 @@ class StatefulSetPlanTest {
         String work = planned("replicas=2147483647 parallel", "9000:failed", "");
 
         assertTrue(work.startsWith("delete 9000; create 0 new"), work);
+    }
+
+    @Test
+    void revisionCannotPlaceAPodOrAClaimInAnotherNamespace() {
+        String data =
+                """
+                {"data": {"metadata": {"namespace": "other"},
+                          "spec": {"template": {"metadata": {"namespace": "other"}, "spec": {}}}}}
+                """;
+        var revision = ObjectCodec.read(data.getBytes(UTF_8), ControllerRevision.class);
+        var version = new StatefulSetState.Version("db-forged", TemplateData.template(revision));
+        var set = StatefulSetCase.set("replicas=1 claims");
+        set.getSpec().getVolumeClaimTemplates().getFirst().getMetadata().setNamespace("other");
+        var state = new StatefulSetState(set, version, version, List.of(), Map.of());
+
+        PodWork work = StatefulSetPlan.of(state, NOW).creations().getFirst();
+
+        assertEquals("shop", work.pod().getMetadata().getNamespace());
+        assertEquals(
+                "shop",
+                ((CreateClaim) work.steps().getFirst()).claim().getMetadata().getNamespace());
     }
 
     @Test

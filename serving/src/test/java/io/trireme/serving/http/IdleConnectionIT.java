@@ -158,4 +158,21 @@ final class IdleConnectionIT {
             assertEquals(1, errors.getCount());
         }
     }
+
+    @Test
+    void http2ClientThatResetsStreamAfterStreamIsCutOff() throws Exception {
+        serve(LIMITS.toBuilder().idleMax(Duration.ofHours(1)));
+        try (var socket = http2()) {
+            var frames = new StringBuilder(PREFACE);
+            for (int stream = 1; stream <= 2001; stream += 2) {
+                frames.append(
+                        "000003 01 05 %1$08x 828784 000004 03 00 %1$08x 00000008"
+                                .formatted(stream));
+            }
+
+            send(socket, frames.toString());
+
+            assertEquals(2001, readGoAway(socket).getInt(0), "the first 1,000 resets are allowed");
+        }
+    }
 }

@@ -59,6 +59,7 @@ final class MalformedHttpIT {
                 "GET / HTTP/1.1\\r\\n\\r\\n|400",
                 "GET / HTTP/1.1\\r\\nHost: a\\r\\nHost: b\\r\\n\\r\\n|400",
                 "GET / HTTP/1.1\\r\\nHost: a\\r\\n: empty\\r\\n\\r\\n|400",
+                "GET / HTTP/1.1\\r\\nHost: a\\r\\nX-Remote-User : a\\r\\n\\r\\n|400",
                 "GET /%zz HTTP/1.1\\r\\nHost: a\\r\\n\\r\\n|400",
                 "GET * HTTP/1.1\\r\\nHost: a\\r\\n\\r\\n|400",
                 "GET / HTTP/9.x\\r\\nHost: a\\r\\n\\r\\n|400",

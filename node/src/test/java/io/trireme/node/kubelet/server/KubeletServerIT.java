@@ -259,6 +259,7 @@ final class KubeletServerIT {
         try (var _ = LocalHealthPort.open(address, eventLoops, reported::get)) {
             assertEquals("200 ok", getPlain(address, "/healthz"));
             assertEquals("404 404 page not found\n", getPlain(address, "/pods"));
+            assertEquals("404 404 page not found\n", getPlain(address, "/debug/pprof/"));
             reported.set(List.of("container runtime is down"));
             assertEquals("500 container runtime is down\n", getPlain(address, "/healthz"));
         }
@@ -396,6 +397,8 @@ final class KubeletServerIT {
                 "/metrics/../pods",
                 "/containerLogs/default/web",
                 "/stats",
+                "/checkpoint/default/web/main",
+                "/debug/pprof/",
                 "/logs/../lib"
             })
     void otherPathsAreNotFound(String path) throws Exception {

@@ -2,6 +2,7 @@ package io.trireme.node.kubelet.volume;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -29,10 +30,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -91,6 +94,41 @@ final class VolumeManagerTest {
     }
 
     @Test
+    void directoryThatIsSwappedForASymlinkNeverLeadsOutside() throws Exception {
+        Pod pod = FakeNode.pod("u", "`volumes`:[{`name`:`v`,`emptyDir`:{}}]");
+        var _ = volumes.setUp(pod);
+        Path volume = root.resolve("pods/u/volumes/kubernetes.io~empty-dir/v");
+        Path host = Files.createDirectory(root.resolve("host"));
+        Files.writeString(host.resolve("file"), "outside");
+        Path directory = Files.createDirectory(volume.resolve("directory"));
+        Files.writeString(directory.resolve("file"), "inside");
+        Path link = Files.createSymbolicLink(volume.resolve("link"), host);
+        var swaps =
+                new FutureTask<Void>(() -> {
+                    for (int i = 0; i < 4000; i++) {
+                        Path next = i % 2 == 0 ? link : directory;
+                        Files.move(Files.move(next, volume.resolve("sub")), next);
+                    }
+                    Files.move(directory, volume.resolve("sub"));
+                    return null;
+                });
+        Thread.ofPlatform().name("container").start(swaps);
+
+        var contents = new HashSet<String>();
+        for (boolean last = false; !last; ) {
+            last = swaps.isDone();
+            try {
+                contents.add(new String(volumes.readEmptyDirFile(pod, "v", "sub/file", 9), UTF_8));
+            } catch (IOException _) {
+                // The name was missing, or was the link.
+            }
+        }
+
+        swaps.get();
+        assertEquals(Set.of("inside"), contents);
+    }
+
+    @Test
     void updateSwapsAllKeysAtOnceAndNoChangeWritesNothing() throws Exception {
         Pod pod = FakeNode.pod("u", CONFIG.formatted(""));
         node.put(ConfigMap.class, "c", "`data`:{`a`:`1`,`gone`:`2`},`binaryData`:{`bin`:`/wA=`}");
@@ -108,6 +146,25 @@ final class VolumeManagerTest {
         assertEquals(Path.of("..data/a"), Files.readSymbolicLink(config.resolve("a")));
         assertEquals("ä", Files.readString(config.resolve("a")));
         assertEquals("644", mode(config.resolve("a")));
+    }
+
+    @Test
+    void updateDeletesNothingThroughASymlink() throws Exception {
+        Pod pod = FakeNode.pod("u", CONFIG.formatted(""));
+        node.put(ConfigMap.class, "c", "`data`:{`a`:`1`}");
+        volumes.setUp(pod);
+        Path host = Files.createDirectory(root.resolve("host"));
+        Path kept = Files.writeString(host.resolve("kept"), "x");
+        for (String link : List.of("planted", "..planted")) {
+            Files.createSymbolicLink(config.resolve(link), host);
+        }
+
+        node.put(ConfigMap.class, "c", "`data`:{`a`:`2`}");
+        volumes.setUp(pod);
+
+        assertEquals("2", Files.readString(config.resolve("a")));
+        assertFalse(Files.exists(config.resolve("planted")));
+        assertTrue(Files.exists(kept));
     }
 
     @Test
@@ -163,6 +220,7 @@ final class VolumeManagerTest {
                     `configMap`:{`name`:`c`,`items`:[{`key`:`x`,`path`:`x`}]} | configmap references non-existent config key: x
                     `configMap`:{`name`:`c`,`items`:[{`key`:`a`,`path`:`a/../../x`}]} | invalid path: must not contain '..': a/../../x
                     `configMap`:{`name`:`c`,`items`:[{`key`:`a`,`path`:`./..data`}]} | invalid path: must not start with '..': ./..data
+                    `gitRepo`:{`repository`:`/x`} | volume type gitRepo is not supported yet
                     `iscsi`:{`iqn`:`x`} | volume type iscsi is not supported yet
                     `emptyDir`:{`medium`:`HugePages`} | medium "HugePages" matches 0 of the pod's huge page sizes, and must match one
                     `emptyDir`:{`medium`:`Tape`} | storage medium "Tape" is not supported yet
