@@ -118,6 +118,7 @@ public final class ManagedFields {
             String subresource,
             String time) {
         if (comparison.own().isSame()) {
+            comparison.dropObsolete(owners);
             return;
         }
         var taken = comparison.own().addedOrModified();

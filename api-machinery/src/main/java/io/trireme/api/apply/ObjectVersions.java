@@ -24,4 +24,9 @@ public interface ObjectVersions {
      * @return empty if there is no such version any more: its managers are forgotten
      */
     Optional<Versioned> find(ObjectNode object, Schema schema, String apiVersion);
+
+    /** Whether the version still exists. */
+    default boolean has(String apiVersion) {
+        return true;
+    }
 }

@@ -13,6 +13,9 @@ final class CallCost {
     /** Lets an expression ask an authorizer twice. */
     private static final double ACCESS_CHECK = 350_000;
 
+    /** A call that makes a list, before its elements. */
+    private static final double NEW_LIST = 1 + Budget.LIST_COST;
+
     private CallCost() {}
 
     /**
@@ -37,6 +40,20 @@ final class CallCost {
             case "startsWith", "endsWith", "strings.quote" -> scan(args[0]);
             case "replace", "split", "ip.isCanonical" -> 2 * scan(args[0]);
             case "join" -> 0;
+            case "slice" ->
+                    NEW_LIST
+                            + Math.clamp(
+                                    (double) (Long) args[2] - (Long) args[1],
+                                    0,
+                                    (double) length(args[0]));
+            case "lists.range" -> NEW_LIST + Math.max(0, (Long) args[0]);
+            case "reverse" -> NEW_LIST + length(args[0]);
+            case "flatten" ->
+                    NEW_LIST
+                            + (double) length(args[0])
+                                    * (args.length > 1 ? Math.max(1, (Long) args[1]) : 1);
+            case "sort", "distinct", ListExtension.SORT_BY_KEYS ->
+                    NEW_LIST + pairs((ListValue) args[args.length - 1]);
             case "check" -> ACCESS_CHECK;
             case "format" -> scan(args[0]);
             case "find", "findAll", "matches" -> regex(args[0], length(args[1]));
@@ -85,6 +102,14 @@ final class CallCost {
                     default -> 0;
                 };
         return Math.max(1, large * LOOK_FACTOR);
+    }
+
+    /** Of comparing each element with each. */
+    private static double pairs(ListValue list) {
+        boolean texts =
+                list.size() > 0 && (list.get(0) instanceof String || list.get(0) instanceof Bytes);
+        return Math.floor(
+                (double) list.size() * list.size() * (texts ? 2 + Budget.STRING_FACTOR : 2));
     }
 
     private static double scan(Object value) {

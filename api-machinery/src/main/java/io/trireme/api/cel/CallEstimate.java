@@ -8,8 +8,7 @@ import java.util.Optional;
 
 /**
  * What a call may cost: cel-go's estimates and those of Kubernetes' functions. They decide what may
- * be declared, so they follow upstream to the letter where it is odd, too: some functions look for
- * a target that they never have and then cost 1.
+ * be declared, so they follow upstream to the letter where it is odd, too.
  *
  * @param cost with that of the arguments, without that of the target
  * @param resultSize if the result is of some length
@@ -28,6 +27,10 @@ record CallEstimate(Range cost, Optional<Range> resultSize) {
             Optional<Long> literal) {
         private Range sizeOrUnknown() {
             return size.orElse(Range.UNKNOWN);
+        }
+
+        private long natural(long unlessLiteral) {
+            return Math.max(0, literal.orElse(unlessLiteral));
         }
 
         private Range scan() {
@@ -80,7 +83,16 @@ record CallEstimate(Range cost, Optional<Range> resultSize) {
                                                             * Budget.REGEX_FACTOR)));
             case "containsIP", "containsCIDR" ->
                     target.map(_ -> contains(function, overload, args.getFirst()));
-            case "ip" -> target.map(_ -> costs(Range.ONE));
+            case "ip" ->
+                    Optional.of(costs(target.isPresent() ? Range.ONE : args.getFirst().scan()));
+            case "cidr", "isIP", "isCIDR", "quantity", "isQuantity", "semver", "isSemver" ->
+                    Optional.of(costs(args.getFirst().scan()));
+            case "ip.isCanonical" ->
+                    Optional.of(
+                            costs(
+                                    args.getFirst()
+                                            .sizeOrUnknown()
+                                            .multiply(2 * Budget.STRING_FACTOR)));
             case "sets.contains", "sets.intersects", "sets.equivalent" ->
                     Optional.of(
                             costs(
@@ -89,12 +101,45 @@ record CallEstimate(Range cost, Optional<Range> resultSize) {
                                             .multiply(args.get(1).sizeOrUnknown())
                                             .multiply(function.equals("sets.equivalent") ? 2 : 1)
                                             .add(Range.ONE)));
+            case "slice" ->
+                    target.map(list ->
+                            newList(
+                                    Range.of(
+                                            Math.max(
+                                                    0,
+                                                    args.get(1).natural(list.sizeOrUnknown().max())
+                                                            - args.get(0).natural(0))),
+                                    1));
+            case "lists.range" ->
+                    Optional.of(newList(Range.of(args.getFirst().natural(Long.MAX_VALUE)), 1));
+            case "reverse" -> target.map(list -> newList(list.sizeOrUnknown(), 1));
+            case "flatten" ->
+                    target.map(list ->
+                            newList(
+                                    list.sizeOrUnknown(),
+                                    args.isEmpty()
+                                            ? 1
+                                            : (double) args.getFirst().natural(Long.MAX_VALUE)));
+            case "sort", "distinct" -> target.map(list -> pairs(list, overload));
+            case ListExtension.SORT_BY_KEYS -> Optional.of(pairs(args.getFirst(), overload));
             case "_==_" ->
                     args.getFirst().type().equals(args.getLast().type())
                             ? sameOfKubernetes(args.getFirst().type())
                             : Optional.empty();
             case String _ -> Optional.empty();
         };
+    }
+
+    private static CallEstimate newList(Range size, double costOfEach) {
+        return costs(size.multiply(costOfEach).add(Range.of(1 + Budget.LIST_COST)), size);
+    }
+
+    /** Upstream takes the number of comparisons for the size of the result, too. */
+    private static CallEstimate pairs(Argument list, String overload) {
+        boolean texts = overload.startsWith("list_string_") || overload.startsWith("list_bytes_");
+        return newList(
+                list.sizeOrUnknown().multiply(list.sizeOrUnknown()),
+                texts ? 2 + Budget.STRING_FACTOR : 2);
     }
 
     private static Optional<CallEstimate> sameOfKubernetes(CelType type) {

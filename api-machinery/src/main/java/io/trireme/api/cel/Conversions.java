@@ -10,9 +10,23 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.temporal.ChronoField;
+import java.util.Locale;
 
 /** CEL's conversions between its types: {@code int(x)}, {@code string(x)}, … */
 final class Conversions {
+    /** RFC 3339 without trailing zeros in the fraction. */
+    private static final DateTimeFormatter TIMESTAMP =
+            new DateTimeFormatterBuilder()
+                    .appendPattern("uuuu-MM-dd'T'HH:mm:ss")
+                    .appendFraction(ChronoField.NANO_OF_SECOND, 0, 9, true)
+                    .appendLiteral('Z')
+                    .toFormatter(Locale.ROOT)
+                    .withZone(ZoneOffset.UTC);
+
     private Conversions() {}
 
     static Object toInt(Object value) {
@@ -101,7 +115,7 @@ final class Conversions {
             case String _ -> value;
             case Boolean _, Long _, Uint _ -> value.toString();
             case Double d -> text(d);
-            case Instant time -> time.toString();
+            case Instant time -> TIMESTAMP.format(time);
             case Duration d ->
                     BigDecimal.valueOf(d.toNanos(), 9).stripTrailingZeros().toPlainString() + "s";
             case Bytes bytes -> {
@@ -131,7 +145,7 @@ final class Conversions {
         }
         var exact = new BigDecimal(Double.toString(number)).stripTrailingZeros();
         int exponent = exact.precision() - exact.scale() - 1;
-        if (exponent >= -4 && exponent < 21) {
+        if (exponent >= -4 && exponent < 6) {
             return exact.toPlainString();
         }
         String digits = exact.unscaledValue().abs().toString();

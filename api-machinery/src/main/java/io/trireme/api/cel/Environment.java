@@ -88,6 +88,7 @@ final class Environment {
                         .setOptions(OPTIONS)
                         .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
                         .addLibraries(CelExtensions.optional(), CelExtensions.comprehensions())
+                        .addMacros(ListExtension.SORT_BY)
                         .addFunctionDeclarations(functions)
                         .setTypeProvider(types)
                         .build(),

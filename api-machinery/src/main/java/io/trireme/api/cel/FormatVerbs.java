@@ -1,5 +1,7 @@
 package io.trireme.api.cel;
 
+import io.trireme.api.text.GoText;
+
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +10,8 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.Locale;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 
 /** The function {@code format} of the extension "strings": a text with verbs such as %d. */
 final class FormatVerbs {
@@ -117,7 +121,7 @@ final class FormatVerbs {
     private Object list(ListValue list) {
         var all = new StringBuilder("[");
         for (Object element : list) {
-            Object written = string(element);
+            Object written = member(element);
             if (!(written instanceof String one)) {
                 return written;
             }
@@ -128,16 +132,29 @@ final class FormatVerbs {
     }
 
     private Object map(MapValue map) {
-        var all = new StringBuilder("{");
-        for (Object key : map.keys()) {
-            Object written = string(map.find(key).orElseThrow());
+        var keys = new TreeMap<String, Object>();
+        map.keys().forEach(key -> keys.put(member(key).toString(), key));
+        var all = new StringJoiner(", ", "{", "}");
+        for (var key : keys.entrySet()) {
+            Object written = member(map.find(key.getValue()).orElseThrow());
             if (!(written instanceof String one)) {
                 return written;
             }
-            all.append(all.length() == 1 ? "" : ", ").append(string(key)).append(": ").append(one);
-            budget.reserve(all.length());
+            budget.reserve(all.add(key.getKey() + ":" + one).length());
         }
-        return all.append('}').toString();
+        return all.toString();
+    }
+
+    /** Within a list or a map, values are written like literals. */
+    private Object member(Object value) {
+        return switch (value) {
+            case String one -> GoText.quoted(one);
+            case Double d -> fixed(d, PRECISION);
+            case Bytes _ -> "b" + member(string(value));
+            case Instant _ -> "timestamp(" + member(string(value)) + ")";
+            case Duration _ -> "duration(" + member(string(value)) + ")";
+            default -> string(value);
+        };
     }
 
     private static Object decimal(Object value) {

@@ -19,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,9 +102,19 @@ final class FunctionTable {
                 type("kubernetes.NamedFormat"));
     }
 
-    /** The overload that fits the values; empty if the function has none. */
-    static Optional<Overload> resolve(String function, Object[] args) {
-        return overloads(function).stream().filter(one -> one.accepts(args)).findFirst();
+    /**
+     * The overloads of a call. Those that the checker chose come first, because an empty list fits
+     * any.
+     */
+    static List<Overload> candidates(String function, List<String> chosen) {
+        return overloads(function).stream()
+                .sorted(Comparator.comparing(one -> !chosen.contains(one.id())))
+                .toList();
+    }
+
+    /** The first overload that fits the values. */
+    static Optional<Overload> resolve(List<Overload> candidates, Object[] args) {
+        return candidates.stream().filter(one -> one.accepts(args)).findFirst();
     }
 
     static Implementation implementation(Overload overload) {
@@ -113,6 +124,7 @@ final class FunctionTable {
     private static Map<String, Implementation> implementations() {
         var all = new TreeMap<String, Implementation>();
         ListLibrary.register(all);
+        ListExtension.register(all);
         StringLibrary.register(all);
         RegexLibrary.register(all);
         NetLibrary.register(all);
@@ -120,6 +132,9 @@ final class FunctionTable {
         VersionLibrary.register(all);
         FormatLibrary.register(all);
         AuthorizerLibrary.register(all);
+        // cel-go has these two, and CEL for Java does not.
+        all.put("optional_unwrapOpt", (args, _) -> StandardLibrary.unwrapped((ListValue) args[0]));
+        all.put("duration_to_int64", (args, _) -> Conversions.toInt(args[0]));
         Stream.of(OVERLOADS, OF_ADMISSION)
                 .flatMap(table -> table.values().stream())
                 .flatMap(List::stream)
@@ -146,10 +161,11 @@ final class FunctionTable {
 
     /** An empty list is of any type; of others the first element speaks for all. */
     private static boolean acceptsFirst(CelType type, ListValue list) {
-        if (list.size() == 0) {
-            return true;
-        }
-        return accepts(((ListType) type).elemType(), list.iterator().next());
+        CelType element = ((ListType) type).elemType();
+        // Only flatten takes a list of lists, and it keeps other elements as they are.
+        return list.size() == 0
+                || element instanceof ListType
+                || accepts(element, list.iterator().next());
     }
 
     private static Map<String, List<Overload>> read(String table) {

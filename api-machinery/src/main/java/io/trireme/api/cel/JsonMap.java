@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 
 /**
  * An object of JSON: with fields, whose names are identifiers of CEL, or a map with any keys.
- * Fields that the schema does not know are not seen, but counted and compared.
+ * Fields that the schema does not know are not seen, but counted and compared. A field that is null
+ * counts as absent; an entry of a map does not.
  */
 final class JsonMap implements MapValue {
     private final ObjectNode json;
@@ -33,7 +34,7 @@ final class JsonMap implements MapValue {
             return Optional.empty();
         }
         var name = fields ? schema.propertyOf(identifier) : Optional.of(identifier);
-        return name.flatMap(this::value);
+        return name.filter(one -> !fields || json.hasNonNull(one)).flatMap(this::value);
     }
 
     private Optional<Object> value(String name) {
@@ -57,7 +58,7 @@ final class JsonMap implements MapValue {
     private Stream<String> identifiers() {
         return json.propertyNames().stream()
                 .flatMap(name -> Escapes.escape(name).stream())
-                .filter(identifier -> schema.propertyOf(identifier).isPresent());
+                .filter(identifier -> find(identifier).isPresent());
     }
 
     @Override

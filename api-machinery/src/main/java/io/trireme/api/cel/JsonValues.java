@@ -3,6 +3,7 @@ package io.trireme.api.cel;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
+import java.math.BigInteger;
 import java.util.Base64;
 
 /** Values of CEL as JSON, for what expressions make. */
@@ -19,6 +20,8 @@ final class JsonValues {
             case Long number when number == (int) (long) number ->
                     NODES.numberNode((int) (long) number);
             case Long number -> NODES.numberNode(number);
+            case Uint number ->
+                    NODES.numberNode(new BigInteger(Long.toUnsignedString(number.bits())));
             case Double number -> NODES.numberNode(number);
             case NullValue _ -> NODES.nullNode();
             case Bytes bytes ->

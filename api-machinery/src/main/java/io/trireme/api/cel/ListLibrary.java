@@ -37,8 +37,7 @@ final class ListLibrary {
                 (args, budget) -> intersects(args[0], args[1], budget));
     }
 
-    private static void forAll(
-            Map<String, Implementation> into, String name, Implementation function) {
+    static void forAll(Map<String, Implementation> into, String name, Implementation function) {
         FunctionTable.overloads(name).forEach(overload -> into.put(overload.id(), function));
     }
 

@@ -8,7 +8,7 @@ import java.time.Instant;
 final class Operators {
     private static final Fault OVERFLOW = new Fault("integer overflow");
     private static final Fault UINT_OVERFLOW = new Fault("unsigned integer overflow");
-    private static final Instant TIME_MIN = Instant.parse("0001-01-01T00:00:00Z");
+    static final Instant TIME_MIN = Instant.parse("0001-01-01T00:00:00Z");
     private static final Instant TIME_MAX = Instant.parse("9999-12-31T23:59:59.999999999Z");
 
     private Operators() {}

@@ -7,6 +7,7 @@ import dev.cel.common.ast.CelExpr.CelCall;
 import dev.cel.common.ast.CelExpr.CelComprehension;
 import dev.cel.common.ast.CelExpr.CelMap;
 import dev.cel.common.ast.CelExpr.CelStruct;
+import dev.cel.common.ast.CelReference;
 import dev.cel.common.types.TypeType;
 
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ final class Planner {
             }
             case IDENT -> ident(expr);
             case SELECT -> select(expr);
-            case CALL -> call(expr.call());
+            case CALL -> call(expr);
             case LIST -> list(expr);
             case MAP -> map(expr.map());
             case STRUCT -> struct(expr.struct());
@@ -65,7 +66,7 @@ final class Planner {
         if (ast.getType(expr.id()).orElse(null) instanceof TypeType type
                 && !type.parameters().isEmpty()
                 && Environment.nameOfType(name)) {
-            var value = new Types.TypeValue(type.type().name());
+            var value = new Types.TypeValue(name);
             return _ -> value;
         }
         return frame -> {
@@ -88,7 +89,8 @@ final class Planner {
         };
     }
 
-    private Node call(CelCall call) {
+    private Node call(CelExpr expr) {
+        CelCall call = expr.call();
         var args =
                 Stream.concat(call.target().stream(), call.args().stream())
                         .map(this::plan)
@@ -107,7 +109,15 @@ final class Planner {
                     constantPattern(args.getFirst(), call.args().getLast().constant());
             case "_?._" -> optionalSelect(args.get(0), args.get(1));
             case "or", "orValue" -> optionalElse(call.function(), args);
-            case String function -> strict(function, args);
+            case String function ->
+                    strict(
+                            function,
+                            FunctionTable.candidates(
+                                    function,
+                                    ast.getReference(expr.id())
+                                            .<List<String>>map(CelReference::overloadIds)
+                                            .orElse(List.of())),
+                            args);
         };
     }
 
@@ -195,8 +205,8 @@ final class Planner {
         };
     }
 
-    private static Node strict(String function, List<Node> nodes) {
-        boolean standard = FunctionTable.overloads(function).isEmpty();
+    private static Node strict(
+            String function, List<FunctionTable.Overload> overloads, List<Node> nodes) {
         return frame -> {
             Object[] args = new Object[nodes.size()];
             for (int i = 0; i < args.length; i++) {
@@ -205,8 +215,8 @@ final class Planner {
                     return args[i];
                 }
             }
-            if (!standard) {
-                var overload = FunctionTable.resolve(function, args);
+            if (!overloads.isEmpty()) {
+                var overload = FunctionTable.resolve(overloads, args);
                 if (overload.isPresent()) {
                     frame.budget().charge(CallCost.of(function, overload.get().id(), args));
                     return FunctionTable.implementation(overload.get()).apply(args, frame.budget());

@@ -1,6 +1,7 @@
 package io.trireme.api.cel;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.function.IntPredicate;
@@ -154,7 +155,7 @@ final class StandardLibrary {
             case "optional.none" -> Optional.empty();
             case "optional.ofNonZeroValue" ->
                     zero(args[0]) ? Optional.empty() : Optional.of(args[0]);
-            case "optional.unwrap", "unwrapOpt" ->
+            case "optional.unwrap" ->
                     args[0] instanceof ListValue list ? unwrapped(list) : Fault.NO_SUCH_OVERLOAD;
             case "first", "last" ->
                     args[0] instanceof ListValue list
@@ -183,12 +184,13 @@ final class StandardLibrary {
             case Boolean yes -> !yes;
             case NullValue _ -> true;
             case Duration d -> d.isZero();
+            case Instant time -> time.equals(Operators.TIME_MIN);
             case String _, Bytes _, ListValue _, MapValue _ -> Types.sizeOf(value) == 0;
             default -> Equality.number(value) && Equality.compareNumbers(value, 0L) == 0;
         };
     }
 
-    private static ElementList unwrapped(ListValue list) {
+    static ElementList unwrapped(ListValue list) {
         var all = new ArrayList<Object>();
         for (Object element : list) {
             if (element instanceof Optional<?> optional && optional.isPresent()) {

@@ -81,8 +81,11 @@ final class StringLibrary {
 
     private static Object indexOf(String text, String part, long from) {
         long size = Types.sizeOf(text);
-        if (from < 0 || from > size) {
-            return part.isEmpty() && from >= 0 ? (Object) from : outOfRange(from);
+        if (from < 0) {
+            return outOfRange(from);
+        }
+        if (from >= size) {
+            return part.isEmpty() ? from : -1L;
         }
         int found = text.indexOf(part, text.offsetByCodePoints(0, (int) from));
         return found < 0 ? -1L : (long) text.codePointCount(0, found);
@@ -90,8 +93,8 @@ final class StringLibrary {
 
     private static Object lastIndexOf(String text, String part, long from) {
         long size = Types.sizeOf(text);
-        if (from > size) {
-            return outOfRange(from);
+        if (from >= size) {
+            return part.isEmpty() ? from : -1L;
         }
         int start = from < 0 ? text.length() : text.offsetByCodePoints(0, (int) from);
         int found = text.lastIndexOf(part, start);

@@ -26,20 +26,20 @@ final class DefaultCheck {
 
     static List<FieldError> check(StructuralSchema schema, String field) {
         var check = new DefaultCheck();
-        check.place(schema, field);
+        check.place(schema, field, true);
         return check.errors;
     }
 
     /** Defaults of map values are forbidden elsewhere and not followed. */
-    private void place(StructuralSchema schema, String field) {
+    private void place(StructuralSchema schema, String field, boolean root) {
         schema.defaultValue().ifPresent(value -> value(schema, value, field + ".default"));
         if (schema.items().orElse(null) instanceof StructuralSchema items) {
-            place(items, field + ".items");
+            place(items, field + ".items", false);
         }
         schema.declaredProperties()
                 .forEach((name, child) -> {
                     String at = field + ".properties[" + name + "]";
-                    if (schema.embeddedResource() && META_FIELDS.contains(name)) {
+                    if ((root || schema.embeddedResource()) && META_FIELDS.contains(name)) {
                         metaPlace(
                                 schema,
                                 child,
@@ -50,14 +50,14 @@ final class DefaultCheck {
                                                 .put("kind", "Kind")
                                                 .set(name, value));
                     } else {
-                        place(child, at);
+                        place(child, at, false);
                     }
                 });
     }
 
     /**
-     * Checks a place in the apiVersion, kind or metadata of an embedded resource. Unknown fields
-     * are allowed here.
+     * Checks a place in the apiVersion, kind or metadata of a resource. Unknown fields are allowed
+     * here.
      *
      * @param around builds the smallest resource that has a value at this place
      */

@@ -27,7 +27,9 @@ final class NumberCheck {
 
     static void check(JsonNode schema, JsonNode value, String path, Findings found) {
         var check = new NumberCheck(schema, value, path, found);
-        check.range(value, "Checked");
+        if (check.range(value, "Checked")) {
+            check.format();
+        }
         check.multipleOf(schema.path("multipleOf"));
         check.bound(schema.path("minimum"), "Minimum boundary", -1);
         check.bound(schema.path("maximum"), "Maximum boundary", 1);
@@ -57,6 +59,26 @@ final class NumberCheck {
         }
         found.unplaced(what + " value must be of type integer (default format) in " + path);
         return false;
+    }
+
+    private void format() {
+        String type = SchemaKeys.text(schema, "type");
+        String format = SchemaKeys.text(schema, "format");
+        boolean beyond =
+                switch (type + " " + format) {
+                    case "integer int32" -> !value.canConvertToInt();
+                    case "number float" -> Float.isInfinite((float) value.doubleValue());
+                    case String _ -> false;
+                };
+        if (beyond) {
+            found.unplaced(
+                    "Checked value must be of type "
+                            + type
+                            + " with format "
+                            + format
+                            + " in "
+                            + path);
+        }
     }
 
     private static boolean fits(double number) {

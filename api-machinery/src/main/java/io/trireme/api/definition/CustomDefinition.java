@@ -56,7 +56,7 @@ public final class CustomDefinition {
     private static final List<String> SUBRESOURCE_VERBS = List.of("get", "patch", "update");
 
     private static final SelectedFields SCHEMAS =
-            select("spec:versions:name", "spec:versions:schema");
+            select("spec:preserveUnknownFields", "spec:versions:name", "spec:versions:schema");
     private static final SelectedFields OUTLINE =
             select(
                     "kind",
@@ -251,12 +251,28 @@ public final class CustomDefinition {
     }
 
     private static JsonNode schema(JsonNode crd, String versionName) {
-        return Fields.objects(crd, "spec", "versions").stream()
-                .filter(version -> Fields.text(version, "name").equals(versionName))
-                .map(version -> Fields.at(version, "schema", "openAPIV3Schema"))
-                .filter(JsonNode::isObject)
-                .findFirst()
-                .orElseGet(() -> JsonNodeFactory.instance.objectNode().put("type", "object"));
+        JsonNode declared =
+                Fields.objects(crd, "spec", "versions").stream()
+                        .filter(version -> Fields.text(version, "name").equals(versionName))
+                        .map(version -> Fields.at(version, "schema", "openAPIV3Schema"))
+                        .filter(JsonNode::isObject)
+                        .findFirst()
+                        .orElseGet(
+                                () -> JsonNodeFactory.instance.objectNode().put("type", "object"));
+        // Definitions that were created as v1beta1, and then imported, may have turned pruning off.
+        return Fields.flag(crd, "spec", "preserveUnknownFields")
+                ? preserving(declared.deepCopy())
+                : declared;
+    }
+
+    private static JsonNode preserving(JsonNode schema) {
+        if (schema instanceof ObjectNode place) {
+            place.put("x-kubernetes-preserve-unknown-fields", true);
+            place.path("properties").forEach(CustomDefinition::preserving);
+            preserving(place.path("items"));
+            preserving(place.path("additionalProperties"));
+        }
+        return schema;
     }
 
     private static SortedMap<String, Subresource> subresources(

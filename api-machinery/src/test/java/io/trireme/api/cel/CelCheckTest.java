@@ -55,4 +55,17 @@ class CelCheckTest {
                 List.of("s.properties[v].items.x-kubernetes-validations[0].rule"),
                 wrongFields(field.formatted("self.nothing")));
     }
+
+    @Test
+    void parsingAnUnboundedTextIsEstimatedByItsLength() {
+        String field =
+                """
+                {"type": "array", "maxItems": 100, "items": {"type": "string"%s,
+                  "x-kubernetes-validations": [{"rule": "isQuantity(self)"}]}}
+                """;
+        assertEquals(List.of(), wrongFields(field.formatted(", \"maxLength\": 20")));
+        assertEquals(
+                List.of("s.properties[v].items.x-kubernetes-validations[0].rule"),
+                wrongFields(field.formatted("")));
+    }
 }

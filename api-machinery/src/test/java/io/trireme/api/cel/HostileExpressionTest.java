@@ -65,6 +65,10 @@ class HostileExpressionTest {
                 "self.list.exists(a, self.text.matches('(a|aa)+$') && false)",
                 "self.text.matches('(a*)*(a*)*(a*)*(a*)*(a*)*(a*)*(a*)*(a*)*(a*)*b')",
                 "self.list.filter(a, a in self.list).size() == 0",
+                "lists.range(9000000000).size() == 0",
+                "self.list.map(a, self.list).flatten().size() == 0",
+                "self.list.distinct().size() == 0",
+                "self.list.sortBy(a, -a).size() == 0",
                 "self.list.map(a, self.list).map(l, l + l).exists(l, l == [])",
             })
     void whatCostsTooMuchIsEndedInTime(String expression) {

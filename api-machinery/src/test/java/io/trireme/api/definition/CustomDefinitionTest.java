@@ -3,6 +3,7 @@ package io.trireme.api.definition;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.trireme.api.codec.ObjectDecoder;
 import io.trireme.api.kinds.KindRules;
 
 import org.junit.jupiter.api.Test;
@@ -140,5 +141,18 @@ final class CustomDefinitionTest {
         var sent = object("{\"metadata\": {\"name\": \"a\"}, \"spec\": {}}");
         apart().applyDefaults(sent);
         assertEquals(3, sent.at("/spec/size").asInt());
+    }
+
+    @Test
+    void importedDefinitionThatPreservesUnknownFieldsPrunesNothing() {
+        ObjectNode legacy = DEFINITION.deepCopy();
+        legacy.withObjectProperty("spec").put("preserveUnknownFields", true);
+        var object = object("{\"other\": 1, \"spec\": {\"size\": 1, \"more\": 2}}");
+
+        var schema =
+                CustomDefinition.read(JsonMapper.shared().writeValueAsBytes(legacy))
+                        .storageSchema();
+
+        assertEquals(object, ObjectDecoder.conformStored(object, schema));
     }
 }

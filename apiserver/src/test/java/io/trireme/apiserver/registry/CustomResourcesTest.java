@@ -479,4 +479,92 @@ final class CustomResourcesTest {
                     registry.get(WIDGETS).headers().all("Warning"));
         }
     }
+
+    @Test
+    void definitionAddsNothingToABuiltInVersion() throws Exception {
+        String definition =
+                DEFINITION
+                        .replace("shop.example.com", "networking.k8s.io")
+                        .replace(
+                                "\"metadata\": {",
+                                "\"metadata\": {\"annotations\": {\"api-approved.kubernetes.io\": \"unapproved\"},");
+        try (var registry = TestRegistry.open()) {
+            assertEquals(201, registry.call("POST", DEFINITIONS, definition).status());
+
+            await(() -> registry.get("/apis/networking.k8s.io/v2/widgets").status() == 200);
+            assertEquals(404, registry.get("/apis/networking.k8s.io/v1/widgets").status());
+            assertFalse(registry.get("/apis/networking.k8s.io/v1").body().contains("widgets"));
+        }
+    }
+
+    @Test
+    void objectIsReadByTheSchemasOfItsStoredAndItsServedVersion() throws Exception {
+        try (var registry = TestRegistry.open()) {
+            define(registry);
+            create(registry, "a", "red");
+
+            change(
+                    registry,
+                    """
+                    [{"op": "replace", "path": "/spec/versions/0/storage", "value": false},
+                     {"op": "replace", "path": "/spec/versions/1/storage", "value": true},
+                     {"op": "add", "path": "%s/properties/keep", "value": {"type": "boolean", "default": true}},
+                     {"op": "replace", "path": "/spec/versions/1/schema/openAPIV3Schema/properties/spec",
+                      "value": {"type": "object", "properties": {"size": {"type": "integer"}}}}]
+                    """
+                            .formatted(SPEC_SCHEMA));
+
+            assertEquals(
+                    "{\"color\":\"red\",\"size\":3,\"keep\":true}",
+                    registry.get(WIDGETS + "/a").json().get("spec").toString());
+            assertEquals(
+                    "{\"size\":3}",
+                    registry.get(WIDGETS.replace("/v1/", "/v2/") + "/a")
+                            .json()
+                            .get("spec")
+                            .toString());
+        }
+    }
+
+    @Test
+    void updateThatChangesNothingStoresANewDefault() throws Exception {
+        String declare =
+                """
+                [{"op": "add", "path": "%s/properties/keep", "value": {"type": "boolean", "default": %s}}]
+                """;
+        try (var registry = TestRegistry.open()) {
+            define(registry);
+            create(registry, "a", "red");
+            change(registry, declare.formatted(SPEC_SCHEMA, true));
+
+            String version =
+                    registry.patch("merge", WIDGETS + "/a", "{}").text("/metadata/resourceVersion");
+            change(registry, declare.formatted(SPEC_SCHEMA, false));
+
+            var again = registry.patch("merge", WIDGETS + "/a", "{}");
+            assertTrue(again.json().at("/spec/keep").asBoolean(false));
+            assertEquals(version, again.text("/metadata/resourceVersion"));
+        }
+    }
+
+    @Test
+    void updateThatChangesNothingDropsTheManagersOfARemovedVersion() throws Exception {
+        try (var registry = TestRegistry.open()) {
+            define(registry);
+            create(registry, "a", "red");
+            String inV2 = WIDGETS.replace("/v1/", "/v2/") + "/a";
+            assertTrue(
+                    registry.patch("merge", inV2, "{\"spec\": {\"size\": 5}}")
+                            .json()
+                            .at("/metadata/managedFields")
+                            .toString()
+                            .contains("/v2"));
+
+            change(registry, "[{\"op\": \"remove\", \"path\": \"/spec/versions/1\"}]");
+
+            var rewritten = registry.patch("merge", WIDGETS + "/a", "{}");
+            assertEquals(200, rewritten.status());
+            assertFalse(rewritten.body().contains("/v2"), rewritten.body());
+        }
+    }
 }

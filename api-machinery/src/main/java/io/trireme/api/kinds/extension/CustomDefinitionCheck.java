@@ -85,8 +85,12 @@ final class CustomDefinitionCheck {
             problems.oneOf("spec.scope", Fields.text(spec, "scope"), "Cluster", "Namespaced");
         }
         var versions = Fields.objects(spec, "versions");
+        // A definition that was created as v1beta1 may lack schemas as long as it is not pruned.
+        boolean mayLackSchemas =
+                Fields.flag(spec, "preserveUnknownFields")
+                        && Fields.flag(problems.replaced(), "spec", "preserveUnknownFields");
         for (int i = 0; i < versions.size(); i++) {
-            if (!Fields.has(versions.get(i), "schema", "openAPIV3Schema")) {
+            if (!mayLackSchemas && !Fields.has(versions.get(i), "schema", "openAPIV3Schema")) {
                 problems.required("spec.versions[" + i + "].schema.openAPIV3Schema");
             }
         }

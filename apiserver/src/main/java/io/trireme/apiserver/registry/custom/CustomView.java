@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,10 +34,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A custom resource in one version, stored in another. As in Kubernetes, objects are pruned by the
- * schema of the stored version when they are written and when they are read, and get its defaults
- * when they are read, since the schema may be younger than the object. What a webhook made of them
- * is pruned by the schema of the version it was asked for.
+ * A custom resource in one version, stored in another. As in Kubernetes, an object is pruned and
+ * defaulted by the schema of the version that it is stored in when it is read, since the schema may
+ * be younger than the object. After each conversion it is pruned by the schema of its new version.
  */
 final class CustomView implements ObjectView, ObjectVersions {
     private final String servedVersion;
@@ -51,6 +51,9 @@ final class CustomView implements ObjectView, ObjectVersions {
     /** Selectable fields that an object may lack as it is stored and have as it is served. */
     private final Supplier<Set<String>> defaulted;
 
+    /** Selectable fields that an object may have as it is stored and lack as it is served. */
+    private final Supplier<Set<String>> prunable;
+
     CustomView(
             CustomVersion version,
             CustomDefinition definition,
@@ -63,13 +66,16 @@ final class CustomView implements ObjectView, ObjectVersions {
         this.remote = definition.conversionWebhook().isPresent();
         selectable = new TreeMap<>(version.definition().selectableFields());
         selectable.keySet().removeIf(field -> field.startsWith("metadata."));
-        defaulted = new Lazy<>(this::defaultedFields);
+        defaulted = new Lazy<>(() -> fieldsWhereSomeVersion(CustomView::hasDefault));
+        prunable = new Lazy<>(() -> fieldsWhereSomeVersion(CustomView::isUndeclared));
     }
 
-    private Set<String> defaultedFields() {
-        var stored = definition.storageSchema().declaration();
+    private Set<String> fieldsWhereSomeVersion(BiPredicate<JsonNode, List<String>> test) {
         return selectable.entrySet().stream()
-                .filter(field -> hasDefault(stored, field.getValue()))
+                .filter(field ->
+                        definition.schemas().values().stream()
+                                .anyMatch(schema ->
+                                        test.test(schema.declaration(), field.getValue())))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toUnmodifiableSet());
     }
@@ -93,40 +99,44 @@ final class CustomView implements ObjectView, ObjectVersions {
 
     @Override
     public ObjectNode stored(ObjectNode served) {
-        if (remote) {
-            return to(List.of(served.deepCopy()), definition.storageApiVersion()).getFirst();
-        }
-        return pruned(served, definition.storageSchema())
-                .put("apiVersion", definition.storageApiVersion());
+        var schema = definition.storageSchema();
+        return pruned(
+                converter
+                        .convert(List.of(served.deepCopy()), definition.storageApiVersion())
+                        .getFirst(),
+                schema);
     }
 
-    /**
-     * An object stored in another version than now is written anew, though nothing else changes.
-     */
+    /** An update that changes nothing still stores the present version, defaults and pruning. */
     @Override
     public ObjectNode storedBefore(ObjectNode live, ObjectNode before) {
-        return remote ? live : stored(before).put("apiVersion", version(live));
+        return live;
     }
 
     /** An object may have been stored when another version was the stored one. */
     private StructuralSchema storedSchema(ObjectNode object) {
-        return remote
-                ? definition.schemas().getOrDefault(version(object), definition.storageSchema())
-                : definition.storageSchema();
+        return definition.schemas().getOrDefault(version(object), definition.storageSchema());
     }
 
+    /** Converts objects that are pruned already. */
     private List<ObjectNode> to(List<ObjectNode> objects, String apiVersion) {
-        var converted = converter.convert(objects, apiVersion);
-        if (!remote) {
-            return converted;
+        if (objects.stream().allMatch(object -> version(object).equals(apiVersion))) {
+            return objects;
         }
         var schema = definition.schemas().get(apiVersion);
-        return converted.stream().map(object -> pruned(object, schema)).toList();
+        return converter.convert(objects, apiVersion).stream()
+                .map(object -> pruned(object, schema))
+                .toList();
     }
 
     @Override
     public ObjectVersions versions() {
         return this;
+    }
+
+    @Override
+    public boolean has(String apiVersion) {
+        return definition.schemas().containsKey(apiVersion);
     }
 
     @Override
@@ -138,11 +148,13 @@ final class CustomView implements ObjectView, ObjectVersions {
         if (version(object).equals(apiVersion)) {
             return Optional.of(new Versioned(object, wanted));
         }
-        var converted = to(new ArrayList<>(List.of(object.deepCopy())), apiVersion).getFirst();
-        if (!remote) {
-            // Nulls and empty values stay, because managers own them too.
-            var _ = Pruning.removeUnknown(converted, wanted);
+        if (remote) {
+            return Optional.of(
+                    new Versioned(to(List.of(object.deepCopy()), apiVersion).getFirst(), wanted));
         }
+        var converted = object.deepCopy().put("apiVersion", apiVersion);
+        // Nulls and empty values stay, because managers own them too.
+        var _ = Pruning.removeUnknown(converted, wanted);
         return Optional.of(new Versioned(converted, wanted));
     }
 
@@ -164,7 +176,7 @@ final class CustomView implements ObjectView, ObjectVersions {
         return superseded.getAsBoolean();
     }
 
-    /** A webhook may have moved a field, and a default may be younger than an object. */
+    /** A webhook may have moved a field, and a schema may be younger than an object. */
     @Override
     public List<CachedObject> indexed(List<CachedObject> objects, FieldSelector selector) {
         var asked = new TreeMap<String, List<String>>();
@@ -197,7 +209,18 @@ final class CustomView implements ObjectView, ObjectVersions {
     /** Fields of which the index of stored objects does not tell the served value. */
     private Predicate<String> untoldOf(CachedObject object) {
         return field ->
-                remote || (defaulted.get().contains(field) && object.field(field).isEmpty());
+                remote
+                        || (object.field(field).isEmpty() ? defaulted : prunable)
+                                .get()
+                                .contains(field);
+    }
+
+    private static boolean isUndeclared(JsonNode schema, List<String> path) {
+        var at = schema;
+        for (String step : path) {
+            at = at.path("properties").path(step);
+        }
+        return at.isMissingNode();
     }
 
     private static boolean hasDefault(JsonNode schema, List<String> path) {

@@ -23,6 +23,7 @@ public final class ServedResources implements ResourceCatalog {
     private final Collection<Resource> builtIn;
     private final List<ResourceDefinition> builtInDefinitions;
     private final Set<String> builtInGroups;
+    private final Set<GroupVersion> builtInVersions;
     private volatile Present present;
 
     /** What is served at one moment; immutable. */
@@ -45,6 +46,10 @@ public final class ServedResources implements ResourceCatalog {
                 builtInDefinitions.stream()
                         .map(definition -> definition.kind().group())
                         .collect(Collectors.toUnmodifiableSet());
+        builtInVersions =
+                builtInDefinitions.stream()
+                        .map(definition -> definition.kind().groupVersion())
+                        .collect(Collectors.toUnmodifiableSet());
         setCustom(List.of(), List.of());
     }
 
@@ -56,7 +61,11 @@ public final class ServedResources implements ResourceCatalog {
     public void setCustom(Collection<Resource> custom, Collection<Resource> stored) {
         // In order, so that all servers tell the same of the same definitions.
         var byPath = new LinkedHashMap<Path, Resource>();
-        custom.forEach(resource -> byPath.put(path(resource.definition()), resource));
+        // As in Kubernetes, nothing is added to a version that is built in.
+        custom.stream()
+                .filter(resource ->
+                        !builtInVersions.contains(resource.definition().kind().groupVersion()))
+                .forEach(resource -> byPath.put(path(resource.definition()), resource));
         builtIn.forEach(resource -> byPath.put(path(resource.definition()), resource));
         var versions = new HashSet<GroupVersion>();
         var definitions = new ArrayList<>(builtInDefinitions);
