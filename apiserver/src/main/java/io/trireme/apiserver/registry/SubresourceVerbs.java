@@ -20,7 +20,6 @@ import io.trireme.apiserver.registry.object.Clock;
 import io.trireme.apiserver.registry.object.Failures;
 import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.registry.object.Resource;
-import io.trireme.apiserver.registry.object.StoredObject;
 import io.trireme.apiserver.registry.read.Renderer;
 import io.trireme.apiserver.registry.read.Replies;
 import io.trireme.apiserver.registry.read.ReplyForm;
@@ -149,7 +148,8 @@ final class SubresourceVerbs {
             var live =
                     verbs.read(resource, info, request.query())
                             .orElseThrow(() -> Failures.notFound(resource.name(), info.name()));
-            return scaleReply(resource, form, live);
+            return scaleReply(
+                    resource, form, scaleOf(resource, resource.view().served(live.tree())));
         }
         boolean patch = info.verb().equals("patch");
         var type =
@@ -175,11 +175,12 @@ final class SubresourceVerbs {
                             return new Updating.Changed(scaled(resource, live, scale), false);
                         };
         var updated = updating.update(context, Updating.Kind.MAIN, change);
-        return scaleReply(resource, form, updated.object());
+        // The write has happened, so it is answered even if the schema pruned the replicas.
+        var written = resource.view().served(updated.object().tree());
+        return scaleReply(resource, form, lenientScaleOf(resource, written));
     }
 
-    private ApiReply scaleReply(Resource resource, ReplyForm form, StoredObject object) {
-        var scale = scaleOf(resource, resource.view().served(object.tree()));
+    private ApiReply scaleReply(Resource resource, ReplyForm form, ObjectNode scale) {
         var renderer = new Renderer(resource.withDefinition(TablePrinter.SCALE), clock);
         return replies.tree(200, form, renderer.tree(form, scale, true));
     }
@@ -193,7 +194,7 @@ final class SubresourceVerbs {
                         resource.definition(),
                         Subresources.SCALE,
                         scale,
-                        Optional.of(before(resource, live)));
+                        Optional.of(lenientScaleOf(resource, live)));
         if (updating.admit(admission)) {
             Preconditions.requireIdentity(context, scale);
         }
@@ -226,7 +227,7 @@ final class SubresourceVerbs {
         Preconditions.requireUid(context, scale, live);
         var resource = context.resource();
         // Admission sees a whole Scale; only its spec is applied.
-        var merged = before(resource, live);
+        var merged = lenientScaleOf(resource, live);
         Fields.copy(scale, merged, "spec");
         admitScale(context, merged, live);
         Fields.copy(merged, scale, "spec");
@@ -252,7 +253,7 @@ final class SubresourceVerbs {
                 .orElseGet(() -> Subresources.scale(object));
     }
 
-    private static ObjectNode before(Resource resource, ObjectNode live) {
+    private static ObjectNode lenientScaleOf(Resource resource, ObjectNode live) {
         return CustomScale.find(resource.definition())
                 .map(custom -> custom.before(live))
                 .orElseGet(() -> Subresources.scale(live));

@@ -476,4 +476,26 @@ final class ConversionWebhookTest {
         create("a");
         assertEquals(200, registry.get(V2 + "/a").status());
     }
+
+    @Test
+    void managerThatOwnsALabelMovesToAnotherVersion() throws Exception {
+        define(webhook.byUrl());
+        String config =
+                """
+                {"apiVersion": "shop.example.com/v1", "kind": "Widget",
+                 "metadata": {"name": "a", "labels": {"l": "1"}}, "spec": {"color": "red"}}
+                """;
+        var first =
+                registry.call(
+                        "PATCH",
+                        V1 + "/a?fieldManager=m",
+                        HttpHeaders.of("Content-Type", "application/apply-patch+yaml"),
+                        config);
+        assertEquals(201, first.status(), first.body());
+
+        var moved = apply("m", V2 + "/a", "{\"color\": \"blue\"}");
+
+        assertEquals(200, moved.status(), moved.body());
+        assertFalse(moved.json().path("metadata").has("labels"));
+    }
 }

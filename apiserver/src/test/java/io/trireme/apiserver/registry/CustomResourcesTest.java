@@ -403,7 +403,19 @@ final class CustomResourcesTest {
             assertEquals(
                     406,
                     registry.call("GET", WIDGETS, HttpHeaders.of("Accept", protobuf), "").status());
-            assertEquals(200, registry.call("DELETE", WIDGETS + "/a", ofOne, "").status());
+            try (var watch =
+                    registry.watch(
+                            WIDGETS
+                                    + "?watch=1&allowWatchBookmarks=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan",
+                            ofOne)) {
+                await(() -> ProtobufBodies.events(watch.bytes()).size() >= 2);
+                assertEquals(200, registry.call("DELETE", WIDGETS + "/a", ofOne, "").status());
+                await(() -> ProtobufBodies.events(watch.bytes()).size() >= 3);
+                var events = ProtobufBodies.events(watch.bytes());
+                assertEquals(
+                        List.of("ADDED", "BOOKMARK", "DELETED"), events.findValuesAsString("type"));
+                assertEquals("a", events.at("/2/object/metadata/name").asString());
+            }
         }
     }
 
@@ -565,6 +577,23 @@ final class CustomResourcesTest {
             var rewritten = registry.patch("merge", WIDGETS + "/a", "{}");
             assertEquals(200, rewritten.status());
             assertFalse(rewritten.body().contains("/v2"), rewritten.body());
+        }
+    }
+
+    @Test
+    void scaleIsAnsweredAlthoughTheSchemaPrunesTheReplicas() throws Exception {
+        try (var registry = TestRegistry.open()) {
+            define(registry);
+            create(registry, "a", "red");
+            change(
+                    registry,
+                    "[{\"op\": \"remove\", \"path\": \"%s/properties/size\"}]"
+                            .formatted(SPEC_SCHEMA));
+
+            var scaled =
+                    registry.patch("merge", WIDGETS + "/a/scale", "{\"spec\": {\"replicas\": 2}}");
+
+            assertEquals(200, scaled.status(), scaled.body());
         }
     }
 }

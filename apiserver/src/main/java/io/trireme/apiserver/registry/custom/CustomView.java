@@ -148,14 +148,22 @@ final class CustomView implements ObjectView, ObjectVersions {
         if (version(object).equals(apiVersion)) {
             return Optional.of(new Versioned(object, wanted));
         }
-        if (remote) {
-            return Optional.of(
-                    new Versioned(to(List.of(object.deepCopy()), apiVersion).getFirst(), wanted));
+        boolean bare = Set.of("apiVersion", "kind").containsAll(object.propertyNames());
+        if (remote && !bare) {
+            return Optional.of(new Versioned(partTo(object, apiVersion), wanted));
         }
         var converted = object.deepCopy().put("apiVersion", apiVersion);
         // Nulls and empty values stay, because managers own them too.
         var _ = Pruning.removeUnknown(converted, wanted);
         return Optional.of(new Versioned(converted, wanted));
+    }
+
+    /** An apply converts parts of objects. A part may lack the metadata that a review requires. */
+    private ObjectNode partTo(ObjectNode part, String apiVersion) {
+        var whole = part.deepCopy();
+        whole.withObjectProperty("metadata");
+        var converted = to(List.of(whole), apiVersion).getFirst();
+        return part.has("metadata") ? converted : converted.without("metadata");
     }
 
     private static String version(ObjectNode object) {
