@@ -9,7 +9,10 @@ import io.trireme.serving.http.TestPki;
 
 import org.awaitility.Awaitility;
 
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -19,7 +22,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
 
@@ -160,6 +165,33 @@ public final class KubeApiServer implements Server, AutoCloseable {
             }
             return new Response(500, List.of(), "{}");
         }
+    }
+
+    @Override
+    public Watch watch(String path, String query) {
+        var request = to(path + "?" + query).build();
+        // It answers 429 while the cache of a resource fills.
+        Stream<String> lines =
+                Awaitility.await()
+                        .pollInSameThread()
+                        .pollDelay(Duration.ZERO)
+                        .atMost(START_LIMIT)
+                        .until(
+                                () -> client.send(request, HttpResponse.BodyHandlers.ofLines()),
+                                response -> response.statusCode() != 429)
+                        .body();
+        var events = new CopyOnWriteArrayList<JsonNode>();
+        var reader =
+                Thread.ofVirtual()
+                        .name("watch-reader")
+                        .start(() -> {
+                            try {
+                                lines.forEach(line -> events.add(Json.parse(line.getBytes(UTF_8))));
+                            } catch (UncheckedIOException _) {
+                                // One side closed the connection, which ends the watch.
+                            }
+                        });
+        return new Watch(() -> List.copyOf(events), () -> !reader.isAlive(), lines::close);
     }
 
     private HttpRequest.Builder to(String target) {

@@ -6,6 +6,8 @@ import java.io.IOException;
 interface Server {
     Response send(Request request) throws IOException, InterruptedException;
 
+    Watch watch(String path, String query) throws IOException, InterruptedException;
+
     /** Waits until admission sees the earlier writes, if the server can tell. */
     default void awaitCaches() throws InterruptedException {}
 }

@@ -94,7 +94,7 @@ record StepResult(Step step, Response response, ObjectNode before, ObjectNode af
         return lines;
     }
 
-    private static void addPaths(String path, JsonNode fields, Set<String> lines) {
+    static void addPaths(String path, JsonNode fields, Set<String> lines) {
         if (fields.isEmpty()) {
             lines.add(path);
         }

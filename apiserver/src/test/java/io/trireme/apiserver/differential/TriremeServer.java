@@ -38,6 +38,12 @@ final class TriremeServer implements Server, AutoCloseable {
     }
 
     @Override
+    public Watch watch(String path, String query) throws InterruptedException {
+        var open = registry.watch(path + "?" + query);
+        return new Watch(open::events, open::ended, open::close);
+    }
+
+    @Override
     public void awaitCaches() throws InterruptedException {
         registry.catchUp();
     }

@@ -3,6 +3,6 @@
  * every kind, compared with kube-apiserver's responses. {@code RecordedDifferentialTest} compares
  * with digests of those responses, {@code DifferentialIT} with a running kube-apiserver. {@code
  * ApplySequencesTest} and {@code ApplySequencesIT} do the same for sequences of writes by several
- * field managers.
+ * field managers. {@code DefinitionSequencesIT} compares changes of CustomResourceDefinitions.
  */
 package io.trireme.apiserver.differential;

@@ -10,7 +10,7 @@ import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /** A conversion webhook, over TLS on loopback. A test may change its answers. */
-final class ConversionDouble implements AutoCloseable {
+public final class ConversionDouble implements AutoCloseable {
     private final BiFunction<ObjectNode, String, ObjectNode> conversion;
     private final WebhookDouble webhook =
             new WebhookDouble(review -> this.spoiled.apply(converted(review)));
@@ -31,7 +31,7 @@ final class ConversionDouble implements AutoCloseable {
     /**
      * @param conversion makes of an object, which it may change, one of another {@code apiVersion}
      */
-    ConversionDouble(BiFunction<ObjectNode, String, ObjectNode> conversion) {
+    public ConversionDouble(BiFunction<ObjectNode, String, ObjectNode> conversion) {
         this.conversion = conversion;
     }
 
@@ -40,7 +40,7 @@ final class ConversionDouble implements AutoCloseable {
     }
 
     /** {@code clientConfig} by URL. */
-    String byUrl() {
+    public String byUrl() {
         return webhook.byUrl("/convert");
     }
 

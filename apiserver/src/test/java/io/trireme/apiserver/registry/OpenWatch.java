@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** A watch that is being read. */
-final class OpenWatch implements AutoCloseable {
+public final class OpenWatch implements AutoCloseable {
     final int status;
     final HttpHeaders headers;
     private final CollectingSink sink = new CollectingSink();
@@ -50,7 +50,7 @@ final class OpenWatch implements AutoCloseable {
         return sink.text().lines().toList();
     }
 
-    List<JsonNode> events() {
+    public List<JsonNode> events() {
         return lines().stream().map(line -> Json.parse(line.getBytes(UTF_8))).toList();
     }
 
@@ -63,7 +63,7 @@ final class OpenWatch implements AutoCloseable {
         return events();
     }
 
-    boolean ended() {
+    public boolean ended() {
         return !thread.isAlive();
     }
 

@@ -375,7 +375,7 @@ public final class TestRegistry implements AutoCloseable {
         return new OpenWatch(reply("GET", target, headers, new byte[0]));
     }
 
-    OpenWatch watch(String target) throws InterruptedException {
+    public OpenWatch watch(String target) throws InterruptedException {
         return watch(target, HttpHeaders.EMPTY);
     }
 

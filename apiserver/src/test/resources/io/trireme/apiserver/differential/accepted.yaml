@@ -118,3 +118,20 @@ divergences:
 - reason: In kubectl's last-applied annotation, Kubernetes records an annotation that was applied as null as an empty string.
   step: ^\w*APPLY by kubectl \S+ \S*"annotations":\{[^}]*null
   lines: ^. field \.metadata\.annotations\.kubectl\.kubernetes\.io/last-applied-configuration
+
+# Differences at which DefinitionSequencesIT ends a sequence. Patterns are searched in the last step,
+# in the last definition, and in the lines of the difference.
+definitionDivergences:
+  - reason: Kubernetes turns a map that an apply empties into null, and then rejects it.
+    step: '^APPLY'
+    difference: '(?m)^- cause FieldValueTypeInvalid spec(\.(limits|template|ports|tags))?$'
+  - reason: Kubernetes does not ratchet an unchanged value that has undeclared fields.
+    step: '^(APPLY|PATCH|REWRITE)'
+    definition: 'preserve-unknown-fields|embedded-resource'
+    difference: '(?m)^- cause (FieldValue(Required|Invalid) spec\.color|FieldValueTooMany spec)$'
+  - reason: Kubernetes drops all managers of an object that has a removed version or a changed type.
+    step: '^(PATCH|REWRITE)'
+    difference: '\A- untracked .*(\n(- written|\+ owner) .*)+\z'
+  - reason: Kubernetes fails on an apply whose object does not fit the schema of some version.
+    step: '^APPLY'
+    difference: '(?m)^- status 500$'
