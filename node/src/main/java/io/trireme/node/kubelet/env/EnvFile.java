@@ -35,7 +35,7 @@ public final class EnvFile {
             byte[] bytes =
                     source.read(pod, selector.getVolumeName(), selector.getPath(), BYTES_MAX + 1);
             // Any bytes are valid. The runtime would replace those that are not UTF-8 anyway.
-            String text = new String(bytes, UTF_8).replaceAll("\r(\n|\\z)", "\n");
+            String text = new String(bytes, UTF_8).replaceAll("\\A\uFEFF|\r(?=\n|\\z)", "");
             value = findValue(text, selector.getKey(), bytes.length > BYTES_MAX);
         } catch (IOException e) {
             throw new ContainerConfigException(

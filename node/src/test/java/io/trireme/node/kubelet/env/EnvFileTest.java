@@ -36,7 +36,9 @@ final class EnvFileTest {
     void firstQuotedValueIsTakenLiterally() {
         assertEquals(
                 "$A \"b\"\n#c",
-                value("# K='0'\r\n\r\nA='\nK=1'\n  K='$A \"b\"\r\n#c' # comment\nK='2'", false));
+                value(
+                        "\uFEFF# K='0'\r\n\r\nA='\nK=1'\n  K='$A \"b\"\r\n#c' # comment\nK='2'",
+                        false));
     }
 
     @Test
