@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
+import io.fabric8.kubernetes.api.model.apps.ControllerRevisionBuilder;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.fabric8.kubernetes.api.model.apps.DaemonSetBuilder;
 
@@ -74,6 +75,40 @@ class DaemonSetControllerTest {
                                         "2".equals(pod.getMetadata().getAnnotations().get("v"))));
             });
             assertEquals(7, shop.created("/api/v1/namespaces/shop/pods"), "none was made twice");
+        }
+    }
+
+    @Test
+    void podsOfADuplicateRevisionAreRelabelledAndKept() throws InterruptedException {
+        cluster.startKubelet();
+        cluster.server.add(namespace("shop"));
+        cluster.server.add(node("a"));
+        cluster.server.add(agent());
+        try (var _ = cluster.openManager(ControllerManagerConfig.of("m", "PEM"))) {
+            eventually(() -> assertComplete("a"));
+        }
+        var first = cluster.server.stored(ControllerRevision.class).getFirst();
+        cluster.server.add(
+                new ControllerRevisionBuilder(first)
+                        .editMetadata()
+                        .withName("agent-restored")
+                        .withUid(null)
+                        .withResourceVersion(null)
+                        .addToLabels("controller-revision-hash", "restored")
+                        .endMetadata()
+                        .withRevision(2L)
+                        .build());
+
+        try (var _ = cluster.openManager(ControllerManagerConfig.of("m", "PEM"))) {
+            eventually(() -> {
+                assertTrue(
+                        cluster.find(ControllerRevision.class, first.getMetadata().getName())
+                                .isEmpty());
+                var labels = shop.pods().getFirst().getMetadata().getLabels();
+                assertEquals("restored", labels.get("controller-revision-hash"));
+                assertComplete("a");
+            });
+            assertEquals(1, shop.created("/api/v1/namespaces/shop/pods"));
         }
     }
 

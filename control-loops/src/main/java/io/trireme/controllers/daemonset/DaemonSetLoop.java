@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.fabric8.kubernetes.api.model.apps.DaemonSetBuilder;
 import io.trireme.api.pod.LabelMatcher;
 import io.trireme.client.ObjectKey;
+import io.trireme.client.PatchType;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.RequiredInformers;
@@ -38,6 +39,7 @@ import io.trireme.controllers.workload.ReconcileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -138,6 +140,9 @@ public final class DaemonSetLoop {
         if (!caughtUp && !earlier.shown(set, set.getSpec().getSelector(), owned)) {
             return Optional.of(OwnerWrites.CACHE_WAIT);
         }
+        if (mergeDuplicate(workload, versions, owned)) {
+            return Optional.of(OwnerWrites.CACHE_WAIT);
+        }
         ReconcileTime time = timelines.begin(ObjectKey.of(set));
         Instant now = time.wall();
         List<Pod> timed = ReadyTimes.corrected(owned, set.getSpec().getMinReadySeconds(), time);
@@ -151,6 +156,31 @@ public final class DaemonSetLoop {
         return Stream.of(step.nextReplacement(), nextAvailable)
                 .flatMap(Optional::stream)
                 .min(Duration::compareTo);
+    }
+
+    /**
+     * Moves the pods of a second revision of the present template to the present revision, so that
+     * they are not replaced, and deletes that second one. Returns false if there is none.
+     */
+    private boolean mergeDuplicate(Workload<DaemonSet> workload, Versions versions, List<Pod> owned)
+            throws InterruptedException {
+        List<ControllerRevision> duplicates = history.duplicates(workload, versions);
+        if (duplicates.isEmpty()) {
+            return false;
+        }
+        ControllerRevision duplicate = duplicates.getFirst();
+        var labels = Map.of(DaemonPods.HASH, hash(versions.present()));
+        for (Pod pod : owned) {
+            if (DaemonPods.hash(pod).equals(hash(duplicate))) {
+                var metadata = Map.of("uid", pod.getMetadata().getUid(), "labels", labels);
+                Pod moved =
+                        pods.patch(
+                                ObjectKey.of(pod), PatchType.MERGE, Map.of("metadata", metadata));
+                caches.writes().ofDependents().wrote(ObjectKey.of(workload.owner()), moved);
+            }
+        }
+        history.delete(workload, duplicate);
+        return true;
     }
 
     private List<Pod> claim(DaemonSet set) throws InterruptedException {

@@ -109,11 +109,21 @@ public final class RevisionHistory<O extends HasMetadata> {
         };
     }
 
+    /** Earlier revisions that hold the present template too, as a restore can leave them. */
+    public List<ControllerRevision> duplicates(Workload<O> workload, Versions versions) {
+        return earlier(versions).stream()
+                .filter(one -> one.getMetadata().getDeletionTimestamp() == null)
+                .filter(one -> HistoryPlan.holds(one, workload.template()))
+                .toList();
+    }
+
     /** Deletes the oldest revisions that nothing uses, beyond the limit. */
     public void truncate(Workload<O> workload, Versions versions) throws InterruptedException {
-        truncate(
-                workload,
-                versions.all().stream().filter(one -> !one.equals(versions.present())).toList());
+        truncate(workload, earlier(versions));
+    }
+
+    private static List<ControllerRevision> earlier(Versions versions) {
+        return versions.all().stream().filter(one -> !one.equals(versions.present())).toList();
     }
 
     private void truncate(Workload<O> workload, Collection<ControllerRevision> earlier)
@@ -124,9 +134,14 @@ public final class RevisionHistory<O extends HasMetadata> {
                         workload.used(),
                         workload.historyLimit(),
                         workload.limitCountsUsed())) {
-            if (revisions.delete(surplus)) {
-                caches.revisionWrites().deleted(ObjectKey.of(workload.owner()), surplus);
-            }
+            delete(workload, surplus);
+        }
+    }
+
+    public void delete(Workload<O> workload, ControllerRevision revision)
+            throws InterruptedException {
+        if (revisions.delete(revision)) {
+            caches.revisionWrites().deleted(ObjectKey.of(workload.owner()), revision);
         }
     }
 
