@@ -56,6 +56,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
     private final RequestDeadlines deadlines;
     private final RequestMetrics metrics;
     private final StatusReplies failures;
+    private final InstantSource clock;
 
     /**
      * Guarded by itself. A client may choose its ID, so a secure generator would protect nothing.
@@ -107,6 +108,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         this.deadlines = new RequestDeadlines(parts.limits().requestMax());
         this.metrics = new RequestMetrics(parts.metrics());
         this.failures = parts.failures();
+        this.clock = parts.clock();
         this.auditIds = new SplittableRandom(parts.random().nextLong());
     }
 
@@ -129,6 +131,9 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
     /** From the wire: whoever it is has to show it. */
     @Override
     public void handle(ApiRequest request, Target target) throws IOException, InterruptedException {
+        request.clientCertificate()
+                .ifPresent(
+                        certificate -> metrics.certificatePresented(certificate, clock.millis()));
         serve(request, target, authentication::authenticate, false);
     }
 
@@ -173,6 +178,9 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
                                     () -> answer(named(request, id), info, identity, held, audit)));
             var reply = withId(answer, id, held.flowHeaders);
             code = reply.status();
+            if (held.terminated) {
+                metrics.terminated(request, info, served, code);
+            }
             bodyPending = inProcess && reply instanceof ApiReply.Streaming;
             if (info.longRunning() && !(reply instanceof ApiReply.Full)) {
                 metrics.watching(request, info, served, 1);
@@ -206,6 +214,12 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         private Permit permit = Permit.NONE;
         private UnaryOperator<HttpHeaders> flowHeaders = UnaryOperator.identity();
 
+        /** The handler has the request, so a 429 is no longer one of flow control. */
+        private boolean admitted;
+
+        /** The request was rejected by flow control, or has reached its deadline. */
+        private boolean terminated;
+
         Held(Optional<Target> client) {
             this.client = client;
         }
@@ -235,6 +249,8 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
                     .collect(() -> authorizeAndHandle(request, info, caller, held, audit));
         } catch (RuntimeException | InterruptedException e) {
             var reply = failures.of(e, request);
+            held.terminated =
+                    e instanceof InterruptedException || (reply.status() == 429 && !held.admitted);
             if (reply.status() == 500 && !(e instanceof ApiStatusException)) {
                 audit.panicked();
             }
@@ -271,6 +287,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
                     try (var _ = concurrency.enterSetup(route, request, info, user)) {
                         authorization.check(Attributes.of(info, user, request.query()));
                         audit.authorized();
+                        held.admitted = true;
                         return handler.handle(BearerProtocol.takenFrom(request), info, user);
                     }
                 };

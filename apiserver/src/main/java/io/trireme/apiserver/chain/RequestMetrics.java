@@ -5,6 +5,8 @@ import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.WaitingTime;
 import io.trireme.apiserver.metrics.LabelledMetrics;
 
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -17,6 +19,26 @@ final class RequestMetrics {
     private static final double[] DURATION_SECONDS = {
         0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1.0, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20,
         30, 45, 60
+    };
+
+    private static final double[] SLI_SECONDS =
+            Arrays.stream(DURATION_SECONDS).filter(bound -> bound >= 0.05).toArray();
+
+    private static final double[] CERTIFICATE_SECONDS = {
+        0,
+        1800,
+        3600,
+        7200,
+        21_600,
+        43_200,
+        86_400,
+        172_800,
+        345_600,
+        604_800,
+        2_592_000,
+        7_776_000,
+        15_552_000,
+        31_104_000
     };
 
     /** Only these paths become label values; clients can send any. */
@@ -37,6 +59,8 @@ final class RequestMetrics {
     private final LabelledMetrics.Histogram duration;
     private final LabelledMetrics.Histogram sliDuration;
     private final LabelledMetrics.Gauge longRunning;
+    private final LabelledMetrics.Counter terminations;
+    private final DoubleConsumer certificateSeconds;
 
     RequestMetrics(LabelledMetrics metrics) {
         total =
@@ -69,7 +93,7 @@ final class RequestMetrics {
                 metrics.histogram(
                         "apiserver_request_sli_duration_seconds",
                         "Duration of the requests for resources, except watches and streams, without the time in queues and admission webhooks.",
-                        DURATION_SECONDS,
+                        SLI_SECONDS,
                         "verb",
                         "group",
                         "version",
@@ -77,6 +101,24 @@ final class RequestMetrics {
                         "subresource",
                         "scope",
                         "component");
+        terminations =
+                metrics.counter(
+                        "apiserver_request_terminations_total",
+                        "Requests that the server ended to protect itself.",
+                        "verb",
+                        "group",
+                        "version",
+                        "resource",
+                        "subresource",
+                        "scope",
+                        "component",
+                        "code");
+        certificateSeconds =
+                metrics.histogram(
+                                "apiserver_client_certificate_expiration_seconds",
+                                "Remaining lifetime of the certificate of each request that has one.",
+                                CERTIFICATE_SECONDS)
+                        .of();
         longRunning =
                 metrics.gauge(
                         "apiserver_longrunning_requests",
@@ -146,6 +188,24 @@ final class RequestMetrics {
                         Integer.toString(outcome.code)),
                 seconds,
                 sliSeconds);
+    }
+
+    void terminated(ApiRequest request, RequestInfo info, boolean known, int code) {
+        var what = labels(request, info, known);
+        terminations.increment(
+                what.verb,
+                what.group,
+                what.version,
+                what.resource,
+                what.subresource,
+                what.scope,
+                "apiserver",
+                Integer.toString(code));
+    }
+
+    void certificatePresented(X509Certificate certificate, long nowMillis) {
+        certificateSeconds.accept(
+                (double) (certificate.getNotAfter().toInstant().toEpochMilli() - nowMillis) / 1000);
     }
 
     void watching(ApiRequest request, RequestInfo info, boolean known, int change) {

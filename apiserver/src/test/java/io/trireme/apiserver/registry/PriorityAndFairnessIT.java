@@ -86,7 +86,10 @@ final class PriorityAndFairnessIT {
     }
 
     private static double metric(String name, String labels) throws InterruptedException {
-        String prefix = "apiserver_flowcontrol_" + name + "{" + labels + "} ";
+        return series("apiserver_flowcontrol_" + name + "{" + labels + "} ");
+    }
+
+    private static double series(String prefix) throws InterruptedException {
         return new String(get("/metrics"), UTF_8)
                 .lines()
                 .filter(line -> line.startsWith(prefix))
@@ -168,6 +171,10 @@ final class PriorityAndFairnessIT {
         assertEquals(
                 (double) writes.stream().filter(write -> write.resultNow().status() == 429).count(),
                 metric("rejected_requests_total", flow + ",reason=\"queue-full\""));
+        assertEquals(
+                metric("rejected_requests_total", flow + ",reason=\"queue-full\""),
+                series(
+                        "apiserver_request_terminations_total{verb=\"POST\",group=\"\",version=\"v1\",resource=\"configmaps\",subresource=\"\",scope=\"namespace\",component=\"apiserver\",code=\"429\"} "));
         assertEquals(0, metric("current_executing_seats", flow));
         assertEquals(0, metric("current_inqueue_requests", flow));
     }

@@ -136,6 +136,23 @@ final class ApiServerIT {
     }
 
     @Test
+    void metricsShowHowLongAClientCertificateLasts() throws Exception {
+        var admin =
+                fixture.pki.issue(
+                        "CN=root,O=system:masters",
+                        KeyPurposeId.id_kp_clientAuth,
+                        Duration.ofHours(5));
+        try (var own = fixture.client(Version.HTTP_2, fixture.pki.clientTls(admin))) {
+            String text = fixture.send(own, fixture.request("/metrics")).body();
+
+            String bucket =
+                    "apiserver_client_certificate_expiration_seconds_bucket{le=\"%d\"} %d\n";
+            assertTrue(
+                    text.contains(bucket.formatted(7200, 0) + bucket.formatted(21_600, 1)), text);
+        }
+    }
+
+    @Test
     void expiredOrServerCertificateIsUnauthorized() throws Exception {
         var expired =
                 fixture.pki.issue(
