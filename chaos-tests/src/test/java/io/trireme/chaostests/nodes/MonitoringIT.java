@@ -88,6 +88,15 @@ class MonitoringIT {
             }
         }
         await().untilAsserted(this::assertTopShowsEveryNode);
+        assertMetricsHaveUpstreamsForm();
+    }
+
+    private void assertMetricsHaveUpstreamsForm() throws IOException {
+        var scrapes = new ArrayList<>(List.of(nodes.client().raw("/metrics")));
+        for (String node : RealNodes.NAMES) {
+            scrapes.add(nodes.client().raw("/api/v1/nodes/" + node + "/proxy/metrics"));
+        }
+        new UpstreamMetrics().assertMatch(scrapes);
     }
 
     private void assertTopShowsEveryNode() throws IOException, InterruptedException {
