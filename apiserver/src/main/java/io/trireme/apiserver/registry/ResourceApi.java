@@ -318,7 +318,11 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
             throws InterruptedException {
         var resource = lookup.find(info.groupVersion(), info.resource());
         var warnings = new Warnings();
-        deprecation(resource, info).ifPresent(warnings::add);
+        deprecation(resource, info)
+                .ifPresent(text -> {
+                    warnings.add(text);
+                    usage.deprecatedRequested(info);
+                });
         try {
             var reply = warnings.collect(() -> answer(resource, request, info, user));
             return WarningHeader.addTo(reply, warnings.texts());
