@@ -19,7 +19,7 @@ record AuditEvent(
         Request request,
         AuditStage stage,
         Instant time,
-        Optional<User> impersonated,
+        Optional<ImpersonatedUser> impersonated,
         boolean authorized,
         AuditAnnotations.ObjectIdentity object,
         SortedMap<String, String> annotations,
@@ -55,7 +55,7 @@ record AuditEvent(
                         + object.uid().length()
                         + object.resourceVersion().length()
                         + weight(request.user())
-                        + impersonated.map(AuditEvent::weight).orElse(0L);
+                        + impersonated.map(one -> weight(one.user())).orElse(0L);
         for (var annotation : annotations.entrySet()) {
             chars += annotation.getKey().length() + annotation.getValue().length();
         }

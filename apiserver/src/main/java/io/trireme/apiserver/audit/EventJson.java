@@ -62,7 +62,7 @@ final class EventJson {
                 "requestURI", request.query().isEmpty() ? path : path + "?" + request.query());
         out.writeStringProperty("verb", request.info().verb());
         writeUser("user", request.user(), out);
-        event.impersonated().ifPresent(user -> writeUser("impersonatedUser", user, out));
+        event.impersonated().ifPresent(one -> writeImpersonation(one, out));
         writeList("sourceIPs", sourceIps(request), out);
         String agent = request.userAgent();
         writeText(
@@ -71,6 +71,15 @@ final class EventJson {
                         ? HeaderText.decode(agent.substring(0, USER_AGENT_MAX)) + "...TRUNCATED"
                         : HeaderText.decode(agent),
                 out);
+    }
+
+    private static void writeImpersonation(ImpersonatedUser impersonated, JsonGenerator out) {
+        writeUser("impersonatedUser", impersonated.user(), out);
+        if (!impersonated.constraint().isEmpty()) {
+            out.writeObjectPropertyStart("authenticationMetadata");
+            out.writeStringProperty("impersonationConstraint", impersonated.constraint());
+            out.writeEndObject();
+        }
     }
 
     private static void writeUser(String field, User user, JsonGenerator out) {

@@ -37,7 +37,7 @@ public final class RequestAudit {
 
     private AuditAnnotations annotations = AuditAnnotations.DISCARDED;
     private boolean authenticated;
-    private Optional<User> impersonated = Optional.empty();
+    private Optional<ImpersonatedUser> impersonated = Optional.empty();
     private boolean authorized;
     private AuditStage lastStage = AuditStage.RESPONSE_COMPLETE;
     private int code;
@@ -65,7 +65,7 @@ public final class RequestAudit {
         return annotations;
     }
 
-    public void impersonated(User user) {
+    public void impersonated(ImpersonatedUser user) {
         impersonated = Optional.of(user);
     }
 

@@ -79,7 +79,8 @@ final class WebhookAuthorizer implements Authorizer.Link {
                                     + e.status().message());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            return config.onFailure().withError("context canceled");
+            // Whatever the failure policy says: a caller's short timeout must not skip the webhook.
+            return Decision.deny("").withError("context canceled");
         }
     }
 

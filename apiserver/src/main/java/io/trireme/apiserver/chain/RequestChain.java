@@ -11,6 +11,7 @@ import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.WaitingTime;
 import io.trireme.apiserver.audit.Auditor;
+import io.trireme.apiserver.audit.ImpersonatedUser;
 import io.trireme.apiserver.audit.RequestAudit;
 import io.trireme.apiserver.flowcontrol.FlowControl;
 import io.trireme.apiserver.flowcontrol.Permit;
@@ -22,6 +23,7 @@ import io.trireme.serving.ClientCertificates;
 import io.trireme.serving.http.RequestHandler;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -236,7 +238,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
             Identity identity,
             Held held,
             RequestAudit audit) {
-        try (var _ = endless(info) ? deadlines.none() : deadlines.guard()) {
+        try (var deadline = endless(info) ? deadlines.none() : deadlines.guard()) {
             var caller = identity.of(request);
             audit.authenticated(caller);
             if (info.longRunning()) {
@@ -244,7 +246,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
                         NodeCredential.find(caller, request)
                                 .ifPresent(credential -> nodeStreams.add(client, credential)));
             }
-            requireValidTimeout(request, info);
+            findTimeout(request, info).ifPresent(deadline::shorten);
             return audit.annotations()
                     .collect(() -> authorizeAndHandle(request, info, caller, held, audit));
         } catch (RuntimeException | InterruptedException e) {
@@ -259,10 +261,10 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
     }
 
     /** A long-running request has no deadline, and a proxy passes the parameter on. */
-    private static void requireValidTimeout(ApiRequest request, RequestInfo info) {
+    private static Optional<Duration> findTimeout(ApiRequest request, RequestInfo info) {
         String timeout = request.query().text("timeout");
         if (timeout.isEmpty() || info.longRunning()) {
-            return;
+            return Optional.empty();
         }
         var problem = GoDuration.findProblem(timeout);
         if (problem.isPresent()) {
@@ -270,6 +272,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
                     ApiStatus.badRequest(
                             "invalid timeout specified in the request URL - " + problem.get()));
         }
+        return Optional.of(GoDuration.parse(timeout)).filter(Duration::isPositive);
     }
 
     private ApiReply authorizeAndHandle(
@@ -277,7 +280,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
             throws InterruptedException {
         var impersonated = impersonation.resolve(request, info, caller);
         impersonated.ifPresent(audit::impersonated);
-        var user = impersonated.orElse(caller);
+        var user = impersonated.map(ImpersonatedUser::user).orElse(caller);
         var route = flowControl.classify(info, user);
         held.flowHeaders = route::addTo;
         ScopedValue.CallableOp<ApiReply, InterruptedException> steps =

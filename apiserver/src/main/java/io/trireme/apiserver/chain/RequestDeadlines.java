@@ -17,7 +17,7 @@ final class RequestDeadlines implements AutoCloseable {
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
     private final ScheduledThreadPoolExecutor timer;
-    private final int looksMax;
+    private final long looksMax;
     private final AtomicInteger looks = new AtomicInteger();
     private final Set<Guard> running = ConcurrentHashMap.newKeySet();
 
@@ -25,7 +25,7 @@ final class RequestDeadlines implements AutoCloseable {
      * @param limit rounded up to whole seconds; a request may take a second more
      */
     RequestDeadlines(Duration limit) {
-        this.looksMax = Math.toIntExact(limit.plus(LOOK_EVERY).minusNanos(1).toSeconds());
+        this.looksMax = looksWithin(limit);
         this.timer =
                 new ScheduledThreadPoolExecutor(
                         1, Thread.ofPlatform().daemon().name("request-deadlines").factory());
@@ -33,10 +33,14 @@ final class RequestDeadlines implements AutoCloseable {
         var _ = timer.scheduleWithFixedDelay(this::look, millis, millis, TimeUnit.MILLISECONDS);
     }
 
+    private static long looksWithin(Duration limit) {
+        return limit.plus(LOOK_EVERY).minusNanos(1).toSeconds();
+    }
+
     private void look() {
         int look = looks.incrementAndGet();
         for (var guard : running) {
-            if (look - guard.begunAtLook > looksMax) {
+            if (look - guard.begunAtLook > guard.looksAllowed) {
                 guard.fire();
             }
         }
@@ -63,12 +67,18 @@ final class RequestDeadlines implements AutoCloseable {
     final class Guard implements AutoCloseable {
         private final Thread thread;
         private final int begunAtLook;
+        private volatile long looksAllowed = looksMax;
         private boolean fired;
         private boolean over;
 
         private Guard(Thread thread, int begunAtLook) {
             this.thread = thread;
             this.begunAtLook = begunAtLook;
+        }
+
+        /** Applies the client's own limit, if it is below the server's. */
+        void shorten(Duration limit) {
+            looksAllowed = Math.min(looksMax, looksWithin(limit));
         }
 
         private synchronized void fire() {

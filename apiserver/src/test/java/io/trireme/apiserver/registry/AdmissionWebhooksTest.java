@@ -22,6 +22,8 @@ import tools.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Locale;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 
 /** Admission webhooks that answer, over real TLS on loopback. */
 final class AdmissionWebhooksTest {
@@ -34,12 +36,14 @@ final class AdmissionWebhooksTest {
     private volatile String response = "{\"allowed\": true}";
 
     private volatile Duration delay = Duration.ZERO;
+    private volatile CountDownLatch release = new CountDownLatch(0);
 
     private final WebhookDouble webhook = new WebhookDouble(this::answer);
     private final TestRegistry registry = TestRegistry.open();
 
     private ObjectNode answer(ObjectNode review) {
         Uninterruptibles.sleepUninterruptibly(delay);
+        Uninterruptibles.awaitUninterruptibly(release);
         var request = (ObjectNode) review.remove("request");
         var made = (ObjectNode) Json.parse(response.getBytes(UTF_8));
         made.set("uid", request.get("uid"));
@@ -283,5 +287,22 @@ final class AdmissionWebhooksTest {
                         line.startsWith(histogram + "_sum{") && line.contains("\"configmaps\""))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                 .sum();
+    }
+
+    @Test
+    void timeoutOfTheRequestEndsTheWaitAndDoesNotFailOpen() throws Exception {
+        register(MUTATING, "configmaps", ", \"failurePolicy\": \"Ignore\", \"timeoutSeconds\": 30");
+        release = new CountDownLatch(1);
+        String body = "{\"metadata\": {\"name\": \"late\"}}";
+
+        // As in a server: only a virtual thread's read from a socket can be interrupted.
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var answer =
+                    threads.submit(() -> registry.call("POST", MAPS + "?timeout=1s", body)).get();
+            assertEquals(504, answer.status(), answer.body());
+        } finally {
+            release.countDown();
+        }
+        assertEquals(404, registry.get(MAPS + "/late").status());
     }
 }

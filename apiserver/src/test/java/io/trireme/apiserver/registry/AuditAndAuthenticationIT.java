@@ -359,7 +359,9 @@ class AuditAndAuthenticationIT {
 
         assertTrue(response.contains("\"username\":\"jürgen\""), response);
         var event =
-                await().until(() -> logged("impersonatedUser"), found -> !found.isEmpty())
+                await().until(
+                                () -> logged("\"impersonatedUser\":{\"username\":\"jürgen"),
+                                found -> !found.isEmpty())
                         .getFirst();
         assertEquals(
                 List.of("admin", "jürgen", "李à", "ö"),
@@ -369,6 +371,21 @@ class AuditAndAuthenticationIT {
                         "/impersonatedUser/username",
                         "/impersonatedUser/groups/0",
                         "/impersonatedUser/extra/ü/0"));
+    }
+
+    @Test
+    void eventNamesTheConstraintOfAnImpersonation() throws Exception {
+        var response =
+                send(
+                        request("admin", "POST", WHO_AM_I, "{}")
+                                .header("Impersonate-User", "system:node:n7"));
+
+        assertEquals(
+                List.of("system:node:n7", "impersonate:arbitrary-node"),
+                texts(
+                        events(response, 1).getFirst(),
+                        "/impersonatedUser/username",
+                        "/authenticationMetadata/impersonationConstraint"));
     }
 
     @Test
