@@ -85,10 +85,8 @@ public final class EtcdServer implements AutoCloseable {
             NettyServerBuilder builder =
                     NettyServerBuilder.forAddress(
                                     config.bind(), SharedPort.credentials(tls, endpoints))
-                            // gRPC would close every HTTP/1.1 connection after this time, because
-                            // it
-                            // never sees its own handshake. The TLS handler has a timeout of its
-                            // own.
+                            // gRPC would close every HTTP/1.1 connection after this time,
+                            // because it never sees its own handshake. TLS has its own timeout.
                             .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
                             // A window that adapts itself is measured by a ping for nearly each
                             // call.

@@ -80,6 +80,9 @@ final class JsonObjects {
         private boolean inString;
         private boolean escaped;
 
+        /** The last byte outside of a string. */
+        private byte previous;
+
         void accept(byte next) {
             if (inString) {
                 inString = escaped || next != '"';
@@ -87,7 +90,13 @@ final class JsonObjects {
                 return;
             }
             switch (next) {
-                case '"' -> inString = true;
+                case '"' -> {
+                    // Protobuf's parser would take it as a part of an unquoted word.
+                    if ("{[,: \t\r\n".indexOf(previous) < 0) {
+                        throw invalid(next);
+                    }
+                    inString = true;
+                }
                 case '{', '[' -> {
                     depth++;
                     values++;
@@ -96,16 +105,20 @@ final class JsonObjects {
                 case ',' -> values++;
                 // Protobuf's parser also accepts comments, single quotes and semicolons, with
                 // which it would see other strings and more values than this scan.
-                case '\'', '/', '#', ';' ->
-                        throw GatewayJson.invalid("invalid character '%c'".formatted(next));
+                case '\'', '/', '#', ';' -> throw invalid(next);
                 default -> {}
             }
+            previous = next;
             if (depth > DEPTH_MAX) {
                 throw tooLarge(DEPTH_MAX + " levels");
             }
             if (values > VALUES_MAX) {
                 throw tooLarge(VALUES_MAX + " values");
             }
+        }
+
+        private static StatusRuntimeException invalid(byte character) {
+            return GatewayJson.invalid("invalid character '%c'".formatted(character));
         }
     }
 }
