@@ -37,8 +37,7 @@ final class StatefulSetPlan {
     /** What is to be done now; what follows shows when the pods have changed. */
     static StatefulSetPlan of(StatefulSetState state, Instant now) {
         var plan = new StatefulSetPlan(state, now);
-        // An update waits for missing pods: if they cannot be created, it would only take more
-        // away.
+        // An update waits for missing pods: if they cannot be created, it would remove more.
         if (plan.keepWanted() && plan.removeSurplus() && plan.missing.isEmpty()) {
             plan.updateOutdated();
         }
