@@ -87,7 +87,10 @@ final class FullStoreTest {
         delete(pods + "/p");
         assertEquals("30", registry.get(pods + "/p").text("/metadata/deletionGracePeriodSeconds"));
         patch(507, pods + "/p/status", "{'status':{'message':'%s'}}".formatted("x".repeat(40_000)));
-        patch(200, pods + "/p/status", "{'status':{'phase':'Succeeded','message':'stopped'}}");
+        patch(
+                200,
+                pods + "/p/status",
+                "{'status':{'phase':'Succeeded','message':'all containers have stopped'}}");
         delete(pods + "/p?gracePeriodSeconds=0");
 
         assertEquals(404, registry.get(pods + "/p").status());
@@ -100,9 +103,11 @@ final class FullStoreTest {
                 "{'metadata':{'name':'%s','finalizers':['a.io/f','b.io/f']},'spec':{'nodeName':'n','containers':[{'name':'c','image':'i','args':['%s']}]}}";
         post(201, "/api/v1/namespaces/default/serviceaccounts", "{'metadata':{'name':'default'}}");
         post(201, pods, pod.formatted("a", ""));
+        // The largest pod has no managedFields: the server drops them to make it fit.
+        patch(200, pods + "/a", "{'metadata':{'managedFields':[]}}");
         int room = (3 << 19) - registry.get(pods + "/a").body().length();
         post(201, pods, pod.formatted("p", "x".repeat(room)));
-        String status = "{'status':{'phase':'Succeeded','message':'stopped'}}";
+        String status = "{'status':{'phase':'Succeeded','message':'all containers have stopped'}}";
         patch(413, pods + "/p/status", status);
 
         delete(pods + "/p");

@@ -61,9 +61,8 @@ class AutoscalingFormsTest {
         assertEquals(stored, AutoscalingForms.toV2(served));
     }
 
-    /** As Kubernetes has it: what v1 cannot leave out comes back as zero. */
     @Test
-    void valueOfAnAveragedObjectMetricBecomesZero() {
+    void averagedObjectMetricGainsNoValueThroughV1() {
         var metric =
                 object(
                         """
@@ -72,8 +71,7 @@ class AutoscalingFormsTest {
                          'averageValue': '5'}}}
                         """);
         var back = AutoscalingMetrics.specToV2(AutoscalingMetrics.specToV1(metric));
-        assertEquals("0", Fields.text(back, "object", "target", "value"));
-        assertEquals("AverageValue", Fields.text(back, "object", "target", "type"));
+        assertEquals(metric.at("/object/target"), back.at("/object/target"));
     }
 
     @Test
