@@ -244,7 +244,7 @@ final class Manifests {
         ArrayNode result = JsonNodeFactory.instance.arrayNode();
         entries.values().stream().filter(entry -> !isOurs(entry)).forEach(result::add);
         if (result.isEmpty()) {
-            // The server ignores an empty list, and clears the managers for this one.
+            // An empty list would not clear the managers of a custom resource. This one does.
             result.addObject();
         }
         return result;
