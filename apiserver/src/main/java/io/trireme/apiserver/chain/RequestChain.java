@@ -238,7 +238,8 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
             Identity identity,
             Held held,
             RequestAudit audit) {
-        try (var deadline = endless(info) ? deadlines.none() : deadlines.guard()) {
+        var deadline = endless(info) ? deadlines.none() : deadlines.guard();
+        try (deadline) {
             var caller = identity.of(request);
             audit.authenticated(caller);
             if (info.longRunning()) {
@@ -251,12 +252,18 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
                     .collect(() -> authorizeAndHandle(request, info, caller, held, audit));
         } catch (RuntimeException | InterruptedException e) {
             var reply = failures.of(e, request);
+            boolean late = deadline.hasExpired();
             held.terminated =
-                    e instanceof InterruptedException || (reply.status() == 429 && !held.admitted);
+                    late
+                            || e instanceof InterruptedException
+                            || (reply.status() == 429 && !held.admitted);
             if (reply.status() == 500 && !(e instanceof ApiStatusException)) {
                 audit.panicked();
             }
-            return reply;
+            // The store, authorizers and conversions report an interrupt as a failure of their own.
+            return late && reply.status() != 504
+                    ? failures.of(StatusReplies.timeout(), request)
+                    : reply;
         }
     }
 

@@ -81,6 +81,10 @@ final class RequestDeadlines implements AutoCloseable {
             looksAllowed = Math.min(looksMax, looksWithin(limit));
         }
 
+        synchronized boolean hasExpired() {
+            return fired;
+        }
+
         private synchronized void fire() {
             if (!over && !fired) {
                 fired = true;
@@ -93,9 +97,9 @@ final class RequestDeadlines implements AutoCloseable {
             running.remove(this);
             synchronized (this) {
                 over = true;
-                if (fired && Thread.interrupted()) {
-                    // The interrupt was ours and nobody took it.
-                    fired = false;
+                if (fired) {
+                    // The interrupt was ours, and perhaps nobody took it.
+                    var _ = Thread.interrupted();
                 }
             }
         }

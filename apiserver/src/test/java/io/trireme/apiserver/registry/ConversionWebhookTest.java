@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.serving.http.TestPki;
 
@@ -14,6 +16,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 
 /** Custom resources that a webhook converts, over real TLS on loopback. */
 final class ConversionWebhookTest {
@@ -101,6 +105,26 @@ final class ConversionWebhookTest {
         assertEquals(
                 "apiextensions.k8s.io/v1",
                 webhook.reviews.getFirst().path("apiVersion").asString());
+    }
+
+    @Test
+    void conversionThatOutlastsTheRequestIsATimeout() throws Exception {
+        define(webhook.byUrl());
+        create("a");
+        var release = new CountDownLatch(1);
+        webhook.spoiled =
+                review -> {
+                    Uninterruptibles.awaitUninterruptibly(release);
+                    return review;
+                };
+
+        // As in a server: only a virtual thread's read from a socket can be interrupted.
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var answer = threads.submit(() -> registry.get(V2 + "/a?timeout=1s")).get();
+            assertEquals(504, answer.status(), answer.body());
+        } finally {
+            release.countDown();
+        }
     }
 
     @Test
