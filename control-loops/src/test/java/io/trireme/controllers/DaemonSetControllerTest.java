@@ -112,6 +112,23 @@ class DaemonSetControllerTest {
         }
     }
 
+    @Test
+    void deletedRevisionIsRecordedAgain() throws InterruptedException {
+        cluster.startKubelet();
+        cluster.server.add(namespace("shop"));
+        cluster.server.add(node("a"));
+        cluster.server.add(agent());
+        try (var _ = cluster.openManager(ControllerManagerConfig.of("m", "PEM"))) {
+            eventually(() -> assertComplete("a"));
+            var revision = cluster.server.stored(ControllerRevision.class).getFirst();
+
+            assertTrue(cluster.client.resource(ControllerRevision.class).delete(revision));
+
+            eventually(
+                    () -> assertEquals(1, cluster.server.stored(ControllerRevision.class).size()));
+        }
+    }
+
     private void assertComplete(String... nodes) {
         assertEquals(
                 List.of(nodes),

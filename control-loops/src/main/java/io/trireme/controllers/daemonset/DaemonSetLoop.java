@@ -83,6 +83,7 @@ public final class DaemonSetLoop {
         WorkQueue<ObjectKey> queue = QueueLoop.queue(NAME, metrics);
         Informer<DaemonSet> sets = informers.informer(DaemonSet.class);
         var caches = WorkloadCaches.of(sets, shared);
+        caches.wakeOnLostRevision(DaemonPods.KIND, queue);
         sets.addHandler(Handlers.each(set -> queue.add(ObjectKey.of(set))));
         shared.pods()
                 .addHandler(

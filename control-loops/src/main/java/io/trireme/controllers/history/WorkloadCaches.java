@@ -8,8 +8,11 @@ import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.OwnWrites;
+import io.trireme.client.queue.WorkQueue;
 import io.trireme.controllers.cache.ClusterCaches;
+import io.trireme.controllers.loop.Handlers;
 import io.trireme.controllers.loop.OwnerWrites;
+import io.trireme.controllers.workload.Owners;
 
 import java.util.Optional;
 
@@ -40,6 +43,19 @@ public record WorkloadCaches<O extends HasMetadata>(
                 caches.controllerRevisions(),
                 new OwnerWrites<>(caches.pods(), workloads),
                 new OwnWrites<>(caches.controllerRevisions()));
+    }
+
+    /** Wakes a workload that loses a revision, since it may have to record its template again. */
+    public void wakeOnLostRevision(String kind, WorkQueue<ObjectKey> queue) {
+        revisions.addHandler(
+                Handlers.deleted(revision ->
+                        Owners.controllerOf(revision)
+                                .filter(owner -> owner.getKind().equals(kind))
+                                .ifPresent(owner ->
+                                        queue.add(
+                                                new ObjectKey(
+                                                        revision.getMetadata().getNamespace(),
+                                                        owner.getName())))));
     }
 
     /** {@link OwnerWrites#findSettled} with the revisions, too. */

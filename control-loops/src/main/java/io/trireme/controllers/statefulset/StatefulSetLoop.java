@@ -95,6 +95,7 @@ public final class StatefulSetLoop {
                 new StatefulSetCaches(
                         WorkloadCaches.of(informers.informer(StatefulSet.class), shared),
                         informers.informer(PersistentVolumeClaim.class));
+        caches.own().wakeOnLostRevision("StatefulSet", queue);
         Informer<StatefulSet> sets = caches.own().workloads();
         sets.addHandler(Handlers.each(set -> queue.add(ObjectKey.of(set))));
         shared.pods()
