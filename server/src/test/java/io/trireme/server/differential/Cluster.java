@@ -28,7 +28,8 @@ final class Cluster implements AutoCloseable {
             var list = Json.parse(administrator.send(ApiCall.get(kind.path())));
             String version = Fields.text(list, "/metadata/resourceVersion");
             cluster.watches.add(
-                    Thread.ofVirtual()
+                    Thread.ofPlatform()
+                            .daemon()
                             .name("watch-" + kind)
                             .start(() -> cluster.watch(kind, version)));
         }

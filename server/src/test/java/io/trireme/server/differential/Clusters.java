@@ -99,9 +99,10 @@ final class Clusters implements AutoCloseable {
                 "--node-monitor-grace-period=" + Kubelets.NODE_GRACE.toSeconds() + "s",
                 "--node-eviction-rate=" + EVICTIONS_PER_SECOND);
         var transport =
-                new HttpTransport(
+                HttpTransport.oneOfMany(
                         HttpTransportConfig.of(List.of(server.address()), server.clientTls())
-                                .withLimits(CALL_LIMIT, CALL_LIMIT, CALL_LIMIT));
+                                .withLimits(CALL_LIMIT, CALL_LIMIT, CALL_LIMIT),
+                        CALL_LIMIT);
         closing.push(transport::close);
         return new ApiClient(new WithToken(transport));
     }

@@ -166,6 +166,7 @@ final class Comparison {
                 // Kubernetes misses some events, such as a pod that leaves a budget's selector.
                 kubernetes.sandbox().resync();
                 resynced = true;
+                events = -1;
             } else if (quiet == POLLS_UNTIL_RESYNC && !pending) {
                 var reason = Explanations.find(kubernetes.state(), trireme.state());
                 if (reason.isPresent()) {

@@ -127,7 +127,8 @@ class ControllerSequencesIT {
             throws InterruptedException, ExecutionException {
         var tasks = sequences.stream().<Callable<Outcome>>map(one -> () -> run.of(one)).toList();
         var outcomes = new ArrayList<Outcome>();
-        try (var lanes = Executors.newFixedThreadPool(LANES, Thread.ofVirtual().factory())) {
+        // In a saturated process, a virtual thread can wait so long that its nodes seem lost.
+        try (var lanes = Executors.newFixedThreadPool(LANES)) {
             for (var result : lanes.invokeAll(tasks)) {
                 outcomes.add(result.get());
             }

@@ -43,7 +43,12 @@ final class Manifests {
                             statefulStrategy(),
                             retention(),
                             "'ordinals':{'start':" + pick("0", "1", "2") + "}");
-            case JOB -> pick("'parallelism':" + random.nextInt(4), "'suspend':" + flag);
+            case JOB ->
+                    pick(
+                            "'parallelism':" + random.nextInt(4),
+                            "'suspend':" + flag,
+                            "'parallelism':%1$d,'completions':%1$d"
+                                    .formatted(random.nextInt(1, 5)));
             default -> replicas;
         };
     }
@@ -66,9 +71,13 @@ final class Manifests {
         return """
         'template':{'metadata':{'labels':{'app':'w','version':'%s'}},'spec':{\
         'nodeSelector':{'pool':'$'},'restartPolicy':'%s','tolerations':[%s],\
-        'containers':[{'name':'main','image':'app'}]}}\
+        'containers':[{'name':'main','image':'app','ports':[{'name':'http','containerPort':%d}]}]}}\
         """
-                .formatted(version, subject == Kind.JOB ? "Never" : "Always", tolerations);
+                .formatted(
+                        version,
+                        subject == Kind.JOB ? "Never" : "Always",
+                        tolerations,
+                        version.endsWith("1") ? 8080 : 9090);
     }
 
     private String deploymentStrategy() {
@@ -151,8 +160,9 @@ final class Manifests {
     String service() {
         return """
         {'metadata':{'name':'w'},'spec':{'clusterIP':'None','selector':{'app':'w'},\
-        'ports':[{'port':80,'targetPort':8080}]}}\
-        """;
+        'ports':[{'port':80,'targetPort':%s}]}}\
+        """
+                .formatted(pick("8080", "'http'", "'missing'"));
     }
 
     String budget() {
@@ -179,7 +189,7 @@ final class Manifests {
                         pick(
                                 "",
                                 "",
-                                "",
+                                ",'persistentVolumeReclaimPolicy':'Delete'",
                                 ",'volumeMode':'Block'",
                                 ",'claimRef':{'namespace':'$','name':'" + claim + "'}"));
     }

@@ -4,9 +4,11 @@ import static io.trireme.server.differential.Kind.BUDGET;
 import static io.trireme.server.differential.Kind.CLAIM;
 import static io.trireme.server.differential.Kind.DAEMON_SET;
 import static io.trireme.server.differential.Kind.DEPLOYMENT;
+import static io.trireme.server.differential.Kind.ENDPOINT_SLICE;
 import static io.trireme.server.differential.Kind.JOB;
 import static io.trireme.server.differential.Kind.POD;
 import static io.trireme.server.differential.Kind.REPLICA_SET;
+import static io.trireme.server.differential.Kind.REVISION;
 import static io.trireme.server.differential.Kind.SERVICE;
 import static io.trireme.server.differential.Kind.STATEFUL_SET;
 import static io.trireme.server.differential.Kind.VOLUME;
@@ -81,11 +83,11 @@ final class SequenceGenerator {
             steps.add(subject == JOB ? Steps.exitPod(index(), pick(0, 0, 0, 1, 42)) : release());
         } else if (choice < 55) {
             steps.add(subject == DAEMON_SET && choice < 48 ? nodeChange() : edit());
-        } else if (choice < 75) {
+        } else if (choice < 72) {
             steps.add(podChange());
-        } else if (choice < 90) {
+        } else if (choice < 85) {
             steps.add(nodeChange());
-        } else if (choice < 95) {
+        } else if (choice < 90) {
             steps.add(deleteWorkload());
             steps.add(inNewSecond(Steps.create(subject, manifests.workload())));
         } else {
@@ -129,12 +131,22 @@ final class SequenceGenerator {
             case 0, 1, 2 -> Steps.toggleTaint(node, "NoSchedule");
             case 3, 4 -> Steps.toggleTaint(node, "NoExecute");
             case 5, 6 -> Steps.toggleHealth(node, random.nextInt(4) == 0);
-            default -> pick(Steps.addNode(), Steps.togglePool(node));
+            default -> pick(Steps.addNode(), Steps.togglePool(node), Steps.toggleCordon(node));
         };
     }
 
     private Step otherChange() {
+        Kind dependent =
+                switch (subject) {
+                    case DEPLOYMENT -> REPLICA_SET;
+                    case STATEFUL_SET -> pick(CLAIM, REVISION);
+                    case DAEMON_SET -> REVISION;
+                    default -> ENDPOINT_SLICE;
+                };
         return pick(
+                Steps.deleteDependent(dependent, index(), "Background"),
+                Steps.deleteDependent(dependent, index(), pick("Foreground", "Orphan")),
+                Steps.edit(subject, subject == JOB ? "'backoffLimit':0" : "'minReadySeconds':0"),
                 Steps.create(SERVICE, manifests.service()),
                 Steps.delete(SERVICE, "w", "Background"),
                 Steps.create(BUDGET, manifests.budget()),

@@ -93,6 +93,11 @@ final class State {
         return all(Kind.NODE);
     }
 
+    /** The objects of a kind, in an order that is the same in equal states. */
+    List<JsonNode> sorted(Kind kind) {
+        return all(kind).stream().sorted(comparing(this::describeObject)).toList();
+    }
+
     /** The pods, in an order that is the same in equal states. */
     List<JsonNode> pods() {
         var nodes = nodes().stream().map(Fields::name).toList();

@@ -56,6 +56,15 @@ final class Steps {
                 side -> side.sandbox().delete(kind, name, options));
     }
 
+    /** Deletes an object that a controller has created. */
+    static Step deleteDependent(Kind kind, int index, String propagation) {
+        return on(
+                state -> state.sorted(kind),
+                index,
+                "delete %s %d: %s".formatted(kind, index, propagation),
+                (side, object) -> delete(kind, name(object), propagation).action().take(side));
+    }
+
     static Step freeVolume(String name) {
         return new Step(
                 EDIT,
@@ -117,6 +126,20 @@ final class Steps {
 
     private static boolean automatic(JsonNode taint) {
         return !text(taint, "/key").equals("test");
+    }
+
+    static Step toggleCordon(int index) {
+        return onNode(
+                index,
+                "is cordoned or uncordoned",
+                (side, node) -> {
+                    boolean cordon = !node.at("/spec/unschedulable").asBoolean(false);
+                    return side.sandbox()
+                            .patch(
+                                    Kind.NODE,
+                                    name(node),
+                                    "{'spec':{'unschedulable':" + cordon + "}}");
+                });
     }
 
     /** Takes a node out of the workload's node selector, or back in. */

@@ -4,6 +4,6 @@
  * waits until both have the same {@code State}, and checks the {@code Bounds} of a rollout. {@code
  * Kubelets} stands in for the scheduler and the kubelets, and acts only when a step says so.
  *
- * <p>Each sequence has one virtual thread, and each cluster has one per watch.
+ * <p>Each sequence has one thread, and each cluster has one per watch.
  */
 package io.trireme.server.differential;
