@@ -162,7 +162,7 @@ final class Comparison {
                     return Optional.empty();
                 }
             }
-            if (quiet == POLLS_UNTIL_RESYNC && !resynced) {
+            if (quiet == POLLS_UNTIL_RESYNC && !pending && !resynced) {
                 // Kubernetes misses some events, such as a pod that leaves a budget's selector.
                 kubernetes.sandbox().resync();
                 resynced = true;

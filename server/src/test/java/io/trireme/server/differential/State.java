@@ -161,6 +161,7 @@ final class State {
 
     private List<String> describeAllButPods() {
         var lines = new ArrayList<String>();
+        lines.add(all(Kind.ENDPOINT_SLICE).isEmpty() ? "no EndpointSlice" : "some EndpointSlice");
         for (var kind : Kind.values()) {
             for (var object : all(kind)) {
                 switch (kind) {
