@@ -43,7 +43,7 @@ final class CustomReader {
         return conform(object, schema, new CustomReader(false));
     }
 
-    /** As {@link #conform}, but drops the fields of embedded metadata that can't be read. */
+    /** As {@link #conform}, but drops the fields of metadata that can't be read. */
     static void conformStored(ObjectNode object, Schema schema) {
         var _ = conform(object, schema, new CustomReader(true));
     }
@@ -52,7 +52,12 @@ final class CustomReader {
         wholeNumbers(object);
         Schema metadata = schema.properties().get("metadata");
         if (metadata != null && object.has("metadata")) {
-            object.set("metadata", reader.typed(object.get("metadata"), metadata, "metadata"));
+            JsonNode value = object.get("metadata");
+            object.set(
+                    "metadata",
+                    reader.stored && value instanceof ObjectNode fields
+                            ? ObjectDecoder.conformStored(fields, metadata)
+                            : reader.typed(value, metadata, "metadata"));
         }
         reader.unknown.addAll(Pruning.removeUnknown(object, schema));
         Pruning.removeNulls(object, schema);
