@@ -22,9 +22,8 @@ final class EmptyMachines implements AutoCloseable {
     private static final String ENTER_CGROUP =
             "while read -r d; do echo $$ >\"$d/$1/system/cgroup.procs\"; done <\"$0\"; shift; exec \"$@\"";
 
-    /** An installed agent links /opt/cni/bin, which must not reach the host. */
-    private static final String OWN_OPT =
-            "cd /run/trireme && mkdir -p opt opt-work && mount -t overlay -o lowerdir=/opt,upperdir=$PWD/opt,workdir=$PWD/opt-work overlay /opt";
+    /** A local node boots with the link that an installed agent has to make. */
+    private static final String UNLINK_CNI = "[ ! -L /opt/cni/bin ] || rm /opt/cni/bin";
 
     /** Creates the runtime's own archive, which a tarball has too. */
     private static final String ARCHIVE_JDK =
@@ -58,7 +57,7 @@ final class EmptyMachines implements AutoCloseable {
             machines.unpack();
             machines.start();
             for (String name : NAMES) {
-                machines.on(name).output("sh", "-c", OWN_OPT);
+                machines.on(name).output("sh", "-c", UNLINK_CNI);
                 machines.hide(name, Path.of(System.getProperty("java.home")));
                 machines.hide(name, CHECKOUT);
             }

@@ -108,6 +108,7 @@ final class UpAndDownIT {
         trireme("store", "member", "list").requireSuccess();
         String logs = trireme("logs", "node-1").requireSuccess().out();
         assertTrue(logs.contains("node-1-agent.log") && logs.contains("msg="), logs);
+        requireCniPluginStaysOnItsNode();
 
         try (var outside = PeerServer.start(host, OUTSIDE)) {
             String[] call = {"exec", "tool", "--", "wget", "-qO-", outside.url()};
@@ -129,6 +130,20 @@ final class UpAndDownIT {
         }
 
         requireDownLeavesNothing();
+    }
+
+    private void requireCniPluginStaysOnItsNode() throws Exception {
+        String init = Files.readString(directory.resolve("run/node-1.pid")).split(" ", 2)[0];
+        String plugin = root.getFileName().toString();
+        String searched =
+                Files.readString(directory.resolve("node-1/containerd.toml"))
+                        .replaceFirst("(?s).*bin_dir = \"([^\"]*).*", "$1");
+
+        host.output("nsenter", "--mount", "--target", init, "touch", "/opt/cni/bin/" + plugin);
+
+        host.output("nsenter", "--mount", "--target", init, "test", "-e", searched + "/" + plugin);
+        assertFalse(Files.exists(Path.of(searched, plugin)));
+        assertFalse(Files.exists(Path.of("/opt/cni/bin", plugin)));
     }
 
     private static void requireUnreachable(Result call) {

@@ -77,12 +77,13 @@ final class LocalNode {
                                 "bash",
                                 files.init().toString(),
                                 name,
+                                Prerequisites.cniDirectory().toString(),
                                 cluster.folder().toString()));
         command.addAll(programDirectories());
         return starter.start(name, Placement.asInit(cgroup.create()), command);
     }
 
-    /** These must be visible on the node even if they are below its own /tmp or /var/lib. */
+    /** These must be visible on the node even if they are below its own /tmp, /opt or /var/lib. */
     private Set<String> programDirectories() {
         var directories = new TreeSet<String>();
         directories.add(cluster.launcher().getParent().toString());

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Process 1 of a local node, started in the node's new namespaces. It gives the node a view of the
 # file system of its own, then only reaps orphans. It starts and restarts nothing.
-#   node-init.sh NAME CLUSTER_DIRECTORY [HOST_DIRECTORY_THAT_MUST_STAY_VISIBLE...]
+#   node-init.sh NAME CNI_DIRECTORY CLUSTER_DIRECTORY [HOST_DIRECTORY_THAT_MUST_STAY_VISIBLE...]
 set -euo pipefail
 [ $$ = 1 ] || { echo "trireme: $0 must be process 1 of new namespaces" >&2; exit 1; }
-name=$1 cluster=$2
-shift
+name=$1 plugins=$2 cluster=$3
+shift 2
 echo "$name" >/proc/sys/kernel/hostname
 
 # The mounts below may hide these directories, so they are opened first and mounted again.
@@ -15,16 +15,29 @@ for directory in "$@"; do
   visible[$directory]=/proc/self/fd/$descriptor
 done
 bind() { mkdir -p "$2" && mount --no-canonicalize --bind "$1" "$2"; }
+# The node sees the host's files in the directory, and keeps its own changes in memory.
+overlay() {
+  mkdir -p "/run/trireme/$2"{,-work}
+  mount -t overlay -o "lowerdir=$1,upperdir=/run/trireme/$2,workdir=/run/trireme/$2-work" overlay "$1"
+}
 
 mount -t tmpfs -o mode=755 tmpfs /run
-mkdir -p /run/trireme/{etc,etc-work}
+# The installers of CNI plugins copy them to /opt/cni/bin, where this node's containerd alone must find them.
+mkdir -p /opt
+overlay /opt opt
+if [ "$plugins" != /opt/cni/bin ]; then
+  overlay "$plugins" cni
+  rm -rf /opt/cni
+  mkdir /opt/cni
+  ln -s "$plugins" /opt/cni/bin
+fi
 for directory in /var/lib /var/log /tmp; do bind "${visible[$cluster]}/$name$directory" "$directory"; done
 for directory in "$@"; do
   [ "$directory" -ef "${visible[$directory]}" ] || bind "${visible[$directory]}" "$directory"
 done
 ln -s "$cluster" /run/trireme/cluster
 
-mount -t overlay -o lowerdir=/etc,upperdir=/run/trireme/etc,workdir=/run/trireme/etc-work overlay /etc
+overlay /etc etc
 rm -rf /etc/cni /etc/hosts /etc/resolv.conf /etc/hostname
 mkdir -p /etc/cni/net.d
 cp "$cluster/$name/hosts" /etc/

@@ -61,7 +61,7 @@ public final class AgentCommand implements Callable<Integer> {
 
     private static Agent open(AgentConfig config) throws IOException, InterruptedException {
         requireRoot(config, new UnixSystem().getUid());
-        // The nodes of a local cluster share /opt with their host.
+        // Only on a machine that Trireme set up may the agent change /opt.
         if (config.dataDirectory().equals(MachineFiles.SYSTEM.agentData())
                 && MachineFiles.SYSTEM.isInstalled()) {
             new NodeMachine(config).linkCniDirectory();
