@@ -49,6 +49,8 @@ final class ContainerMounts {
             String subPath = subPath(mount, env);
             if (!subPath.isEmpty()) {
                 hostPath = bindSubPath(directory, container, index, hostPath, subPath);
+            } else if (kind.isProjection()) {
+                createNestedMountPoints(container, mount, hostPath);
             }
             mounts.add(
                     toCri(mount, hostPath, kind.isProjection() || PodStorage.isReadOnly(volume))
@@ -56,6 +58,42 @@ final class ContainerMounts {
                             .build());
         }
         return mounts;
+    }
+
+    /** A projection is mounted read-only, so the runtime cannot create mount points in it. */
+    private static void createNestedMountPoints(
+            Container container, VolumeMount outer, String volumePath) {
+        List<FileName> prefix = FileName.of(outer.getMountPath()).components();
+        for (VolumeMount mount : container.getVolumeMounts()) {
+            List<FileName> path = FileName.of(mount.getMountPath()).components();
+            if (path.size() <= prefix.size()
+                    || !path.subList(0, prefix.size()).equals(prefix)
+                    || path.contains(FileName.PARENT)) {
+                continue;
+            }
+            try (var volume = Descriptor.openTrusted(FileName.of(volumePath))) {
+                createDirectories(volume, path.subList(prefix.size(), path.size()));
+            } catch (IOException e) {
+                throw new ContainerConfigException(
+                        "cannot create the mount point %s in volume \"%s\": %s"
+                                .formatted(mount.getMountPath(), outer.getName(), e.getMessage()),
+                        e);
+            }
+        }
+    }
+
+    /** Stops at the link of a key, which is the mount point for a file. */
+    private static void createDirectories(Descriptor parent, List<FileName> path)
+            throws SystemCallException {
+        if (path.isEmpty()
+                || parent.findStatus(path.getFirst())
+                        .filter(status -> status.type() != FileStatus.Type.DIRECTORY)
+                        .isPresent()) {
+            return;
+        }
+        try (var directory = parent.ensureDirectory(path.getFirst(), 0755)) {
+            createDirectories(directory, path.subList(1, path.size()));
+        }
     }
 
     /**

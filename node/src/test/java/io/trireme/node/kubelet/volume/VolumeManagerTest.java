@@ -276,6 +276,33 @@ final class VolumeManagerTest {
                 volumes.mounts(pod, pod.getSpec().getContainers().getFirst(), Map.of()));
     }
 
+    @Test
+    void readOnlyProjectionGetsTheMountPointsOfNestedVolumesAndKeepsThem() throws Exception {
+        Pod pod =
+                FakeNode.pod(
+                        "u",
+                        """
+                        `volumes`:[{`name`:`v`,`configMap`:{`name`:`c`}},{`name`:`e`,`emptyDir`:{}}],
+                        `containers`:[{`name`:`app`,`volumeMounts`:[
+                          {`name`:`e`,`mountPath`:`/etc/app/deep/inner`},
+                          {`name`:`v`,`mountPath`:`/etc/app/`},
+                          {`name`:`e`,`mountPath`:`/etc/app/key`},
+                          {`name`:`e`,`mountPath`:`/etc/app/../escaped`},
+                          {`name`:`e`,`mountPath`:`/etc/application/beside`}]}]
+                        """);
+        node.put(ConfigMap.class, "c", "`data`:{`key`:`1`}");
+        var _ = volumes.setUp(pod);
+
+        var _ = volumes.mounts(pod, pod.getSpec().getContainers().getFirst(), Map.of());
+        node.put(ConfigMap.class, "c", "`data`:{`key`:`2`}");
+        var _ = volumes.setUp(pod);
+
+        assertEquals(List.of("..VERSION", "..data", "deep", "key"), names(config));
+        assertEquals("755", mode(config.resolve("deep/inner")));
+        assertEquals("2", Files.readString(config.resolve("key")));
+        assertEquals(List.of("v"), names(config.getParent()));
+    }
+
     private static Cri.Mount.Builder mount(String containerPath, Path hostPath) {
         return Cri.Mount.newBuilder()
                 .setContainerPath(containerPath)
