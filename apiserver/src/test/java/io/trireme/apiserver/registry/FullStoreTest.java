@@ -87,10 +87,7 @@ final class FullStoreTest {
         delete(pods + "/p");
         assertEquals("30", registry.get(pods + "/p").text("/metadata/deletionGracePeriodSeconds"));
         patch(507, pods + "/p/status", "{'status':{'message':'%s'}}".formatted("x".repeat(40_000)));
-        patch(
-                200,
-                pods + "/p/status",
-                "{'status':{'phase':'Succeeded','message':'all containers have stopped'}}");
+        patch(200, pods + "/p/status", "{'status':{'phase':'Succeeded','message':'stopped'}}");
         delete(pods + "/p?gracePeriodSeconds=0");
 
         assertEquals(404, registry.get(pods + "/p").status());
