@@ -64,7 +64,13 @@ final class AppliedObjectCheck {
                         schema.definitionName()
                                 .filter(name -> name.endsWith(".Quantity"))
                                 .isPresent();
-                expect(path, value, value.isString() || quantity, "string");
+                // Validation judges a custom resource's strings that have a format, such as dates.
+                boolean formatted =
+                        schema.definitionName().isEmpty()
+                                && schema.format()
+                                        .filter(format -> !format.equals("byte"))
+                                        .isPresent();
+                expect(path, value, value.isString() || quantity || formatted, "string");
             }
             case INTEGER, NUMBER -> expect(path, value, value.isNumber(), "numeric (int or float)");
             case BOOLEAN -> expect(path, value, value.isBoolean(), "boolean");

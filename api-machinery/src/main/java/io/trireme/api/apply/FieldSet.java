@@ -156,6 +156,24 @@ public final class FieldSet {
         return result;
     }
 
+    /** Whoever owned a part of a list or a map that the schema has made atomic owns the whole. */
+    public FieldSet reconciled(Schema schema) {
+        var result = copy();
+        children.forEach((element, child) -> {
+            Optional<Schema> inner =
+                    element instanceof PathElement.Field(var name)
+                            ? Shape.field(Optional.of(schema), name)
+                            : schema.items();
+            if (inner.filter(Shape::isAtomicContainer).isPresent()) {
+                result.children.remove(element);
+                result.members.add(element);
+            } else {
+                inner.ifPresent(known -> result.children.put(element, child.reconciled(known)));
+            }
+        });
+        return result;
+    }
+
     /** With every declared field that paths lead through as a member of its own. */
     FieldSet withNamedFields(Optional<Schema> schema) {
         var result = new FieldSet();

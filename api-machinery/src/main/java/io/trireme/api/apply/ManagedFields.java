@@ -67,6 +67,7 @@ public final class ManagedFields {
         if (owners.isEmpty() && before.isPresent()) {
             return result;
         }
+        owners.reconcile(versions);
         var old = before.map(Owners::strip).orElseGet(after::objectNode);
         var comparison =
                 new VersionedComparison(
@@ -118,7 +119,7 @@ public final class ManagedFields {
             String subresource,
             String time) {
         if (comparison.own().isSame()) {
-            comparison.dropObsolete(owners);
+
             return;
         }
         var taken = comparison.own().addedOrModified();

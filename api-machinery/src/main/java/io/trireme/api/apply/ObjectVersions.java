@@ -25,8 +25,12 @@ public interface ObjectVersions {
      */
     Optional<Versioned> find(ObjectNode object, Schema schema, String apiVersion);
 
-    /** Whether the version still exists. */
-    default boolean has(String apiVersion) {
-        return true;
+    /**
+     * A manager's fields under the present schema of its version, which may have changed since.
+     *
+     * @return empty if the version no longer exists
+     */
+    default Optional<FieldSet> findCurrent(FieldSet fields, String apiVersion) {
+        return Optional.of(fields);
     }
 }

@@ -165,4 +165,17 @@ final class Owners {
         }
         return result;
     }
+
+    /** Adapts the managers to changes of the schemas, and drops those of removed versions. */
+    void reconcile(ObjectVersions versions) {
+        if (versions.equals(ObjectVersions.ALIKE)) {
+            return;
+        }
+        for (var entry : all()) {
+            put(
+                    entry.withFields(
+                            versions.findCurrent(entry.fields(), entry.apiVersion())
+                                    .orElseGet(FieldSet::new)));
+        }
+    }
 }

@@ -110,6 +110,7 @@ public final class ServerSideApply {
 
     private ApplyOutcome apply(ObjectNode stored) {
         var owners = startingOwners(stored);
+        owners.reconcile(versions);
         var id = ManagerEntry.Id.applier(options.manager(), options.subresource());
         var last = owners.find(id);
         var version = options.version().toString();

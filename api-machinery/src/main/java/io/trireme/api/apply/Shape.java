@@ -38,6 +38,12 @@ enum Shape {
         return shape.fits(left) && shape.fits(right) ? shape : WHOLE;
     }
 
+    static boolean isAtomicContainer(Schema schema) {
+        return schema.type() == Schema.Type.ARRAY
+                ? schema.listType() == Schema.ListType.ATOMIC
+                : schema.atomicMap();
+    }
+
     private static boolean isUntyped(Schema schema) {
         return schema.type() == Schema.Type.ANY && schema.definitionName().isEmpty();
     }

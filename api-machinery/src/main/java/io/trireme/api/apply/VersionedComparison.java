@@ -62,15 +62,6 @@ final class VersionedComparison {
                                 .without(ignored));
     }
 
-    /** Drops the managers of versions that no longer exist, without converting anything. */
-    void dropObsolete(Owners owners) {
-        for (var entry : owners.all()) {
-            if (!versions.has(entry.apiVersion())) {
-                owners.put(entry.withFields(new FieldSet()));
-            }
-        }
-    }
-
     /** Takes from all managers what the write changed or removed. */
     void takeFrom(Iterable<ManagerEntry> managers, Owners owners) {
         for (var entry : managers) {

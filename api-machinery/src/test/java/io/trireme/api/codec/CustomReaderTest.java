@@ -193,4 +193,16 @@ class CustomReaderTest {
                         .at("/object/metadata")
                         .toString());
     }
+
+    @Test
+    void storedObjectLosesOnlyTheMetadataThatCannotBeRead() {
+        var stored =
+                (ObjectNode)
+                        JsonMapper.shared()
+                                .readTree(
+                                        "{\"metadata\": {\"name\": \"a\", \"annotations\": {\"b\": 42}}}");
+        assertEquals(
+                "{\"metadata\":{\"name\":\"a\"}}",
+                ObjectDecoder.conformStored(stored, SCHEMA).toString());
+    }
 }

@@ -173,7 +173,11 @@ final class DefinitionSequenceGenerator {
         (chance(50) ? versions : List.of(pick(versions))).forEach(change);
     }
 
-    private DefinitionStep write(Action action) {
+    private DefinitionStep write(Action wanted) {
+        // Kubernetes stores replicas that the schema does not declare, until the next write.
+        boolean hasReplicas =
+                versions.stream().allMatch(one -> one.at(SPEC + "/properties").has("size"));
+        Action action = wanted == Action.PATCH_SCALE && !hasReplicas ? Action.PATCH : wanted;
         var body = NODES.objectNode();
         switch (action) {
             case CREATE, APPLY, PATCH -> {

@@ -59,6 +59,7 @@ class DefinitionSequencesIT {
             return ACCEPTED.valueStream()
                     .filter(entry -> Findings.finds(entry, "step", steps.getLast().toString()))
                     .filter(entry -> Findings.finds(entry, "definition", definition()))
+                    .filter(entry -> Findings.finds(entry, "history", steps.toString()))
                     .filter(entry -> Findings.finds(entry, "difference", String.join("\n", lines)))
                     .map(entry -> entry.get("reason").asString())
                     .findFirst();

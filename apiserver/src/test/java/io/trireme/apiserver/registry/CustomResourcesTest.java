@@ -99,6 +99,19 @@ final class CustomResourcesTest {
                         .formatted(name, color));
     }
 
+    private static TestRegistry.Answer apply(TestRegistry registry, String manager, String spec)
+            throws InterruptedException {
+        return registry.call(
+                "PATCH",
+                WIDGETS + "/a?fieldManager=" + manager,
+                HttpHeaders.of("Content-Type", "application/apply-patch+yaml"),
+                """
+                {"apiVersion": "shop.example.com/v1", "kind": "Widget",
+                 "metadata": {"name": "a"}, "spec": %s}
+                """
+                        .formatted(spec));
+    }
+
     @Test
     void objectIsPrunedDefaultedAndServedInBothVersions() throws Exception {
         try (var registry = TestRegistry.open()) {
@@ -594,6 +607,48 @@ final class CustomResourcesTest {
                     registry.patch("merge", WIDGETS + "/a/scale", "{\"spec\": {\"replicas\": 2}}");
 
             assertEquals(200, scaled.status(), scaled.body());
+        }
+    }
+
+    @Test
+    void appliedNumberInADateIsInvalid() throws Exception {
+        try (var registry = TestRegistry.open()) {
+            define(registry);
+            change(
+                    registry,
+                    """
+                    [{"op": "add", "path": "%s/properties/color/format", "value": "date"}]
+                    """
+                            .formatted(SPEC_SCHEMA));
+
+            var applied = apply(registry, "m", "{\"color\": 1}");
+
+            assertEquals(422, applied.status(), applied.body());
+        }
+    }
+
+    @Test
+    void ownerOfAPartOwnsTheWholeOnceItIsAtomic() throws Exception {
+        try (var registry = TestRegistry.open()) {
+            define(registry);
+            create(registry, "a", "red");
+            change(
+                    registry,
+                    """
+                    [{"op": "add", "path": "%s/properties/limits",
+                      "value": {"type": "object", "additionalProperties": {"type": "integer"}}}]
+                    """
+                            .formatted(SPEC_SCHEMA));
+            assertEquals(200, apply(registry, "first", "{\"limits\": {\"cpu\": 1}}").status());
+
+            change(
+                    registry,
+                    """
+                    [{"op": "add", "path": "%s/properties/limits/x-kubernetes-map-type", "value": "atomic"}]
+                    """
+                            .formatted(SPEC_SCHEMA));
+
+            assertEquals(409, apply(registry, "second", "{\"limits\": {\"disk\": 1}}").status());
         }
     }
 }

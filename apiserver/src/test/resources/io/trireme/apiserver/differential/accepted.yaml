@@ -120,7 +120,7 @@ divergences:
   lines: ^. field \.metadata\.annotations\.kubectl\.kubernetes\.io/last-applied-configuration
 
 # Differences at which DefinitionSequencesIT ends a sequence. Patterns are searched in the last step,
-# in the last definition, and in the lines of the difference.
+# in the last definition, in all steps (history), and in the lines of the difference.
 definitionDivergences:
   - reason: Kubernetes turns a map that an apply empties into null, and then rejects it.
     step: '^APPLY'
@@ -131,7 +131,18 @@ definitionDivergences:
     difference: '(?m)^- cause (FieldValue(Required|Invalid) spec\.color|FieldValueTooMany spec)$'
   - reason: Kubernetes drops all managers of an object that has a removed version or a changed type.
     step: '^(PATCH|REWRITE)'
-    difference: '\A- untracked .*(\n(- written|\+ owner) .*)+\z'
+    difference: '\A- untracked .*(\n(- watch|- written|\+ owner) .*)+\z'
   - reason: Kubernetes fails on an apply whose object does not fit the schema of some version.
     step: '^APPLY'
     difference: '(?m)^- status 500$'
+  - reason: A write to scale changes the managers differently.
+    step: '^PATCH_SCALE'
+    difference: '\A((- watch|- written|- owner) .*\n?)+\z'
+  - reason: Kubernetes does not ratchet an unchanged map list with missing or repeated keys.
+    step: '^(APPLY|PATCH|REWRITE)'
+    history: '"name":"a","port":1},\{"name":"a"|"port":8,'
+    difference: '(?m)^- cause FieldValue\w+ spec\.ports'
+  - reason: Kubernetes raises the generation for applied fields that it then prunes.
+    step: '^APPLY'
+    definition: '"properties":\{}'
+    difference: '\A(.*\.metadata\.generation = \d+\n?)+\z'

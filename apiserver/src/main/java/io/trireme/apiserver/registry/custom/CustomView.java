@@ -1,6 +1,7 @@
 package io.trireme.apiserver.registry.custom;
 
 import io.trireme.api.Lazy;
+import io.trireme.api.apply.FieldSet;
 import io.trireme.api.apply.ObjectVersions;
 import io.trireme.api.codec.ObjectDecoder;
 import io.trireme.api.custom.SchemaDefaults;
@@ -135,8 +136,8 @@ final class CustomView implements ObjectView, ObjectVersions {
     }
 
     @Override
-    public boolean has(String apiVersion) {
-        return definition.schemas().containsKey(apiVersion);
+    public Optional<FieldSet> findCurrent(FieldSet fields, String apiVersion) {
+        return Optional.ofNullable(definition.schemas().get(apiVersion)).map(fields::reconciled);
     }
 
     @Override
