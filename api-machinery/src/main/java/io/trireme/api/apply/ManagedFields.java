@@ -119,7 +119,6 @@ public final class ManagedFields {
             String subresource,
             String time) {
         if (comparison.own().isSame()) {
-
             return;
         }
         var taken = comparison.own().addedOrModified();

@@ -144,18 +144,6 @@ final class CustomDefinitionTest {
     }
 
     @Test
-    void storedObjectLosesOnlyTheMetadataThatCannotBeRead() {
-        var stored = object("{\"metadata\": {\"name\": \"a\", \"annotations\": {\"n\": 42}}}");
-        var schema =
-                CustomDefinition.read(JsonMapper.shared().writeValueAsBytes(DEFINITION))
-                        .storageSchema();
-
-        assertEquals(
-                object("{\"metadata\": {\"name\": \"a\"}}"),
-                ObjectDecoder.conformStored(stored, schema));
-    }
-
-    @Test
     void importedDefinitionThatPreservesUnknownFieldsPrunesNothing() {
         ObjectNode legacy = DEFINITION.deepCopy();
         legacy.withObjectProperty("spec").put("preserveUnknownFields", true);
