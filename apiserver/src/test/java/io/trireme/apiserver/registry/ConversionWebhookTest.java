@@ -108,9 +108,11 @@ final class ConversionWebhookTest {
     }
 
     @Test
-    void conversionThatOutlastsTheRequestIsATimeout() throws Exception {
+    void conversionThatOutlastsTheRequestIsATimeoutAndWritesNothing() throws Exception {
         define(webhook.byUrl());
         create("a");
+        registry.patch("merge", V1 + "/a", "{\"metadata\":{\"finalizers\":[\"a.io/f\"]}}");
+        registry.call("DELETE", V1 + "/a", "");
         var release = new CountDownLatch(1);
         webhook.spoiled =
                 review -> {
@@ -120,11 +122,17 @@ final class ConversionWebhookTest {
 
         // As in a server: only a virtual thread's read from a socket can be interrupted.
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            var answer = threads.submit(() -> registry.get(V2 + "/a?timeout=1s")).get();
-            assertEquals(504, answer.status(), answer.body());
+            String path = V2 + "/a?timeout=1s";
+            var read = threads.submit(() -> registry.get(path));
+            var write =
+                    threads.submit(() ->
+                            registry.patch("merge", path, "{\"metadata\":{\"finalizers\":null}}"));
+            assertEquals(504, read.get().status(), read.get().body());
+            assertEquals(504, write.get().status(), write.get().body());
         } finally {
             release.countDown();
         }
+        assertEquals("a.io/f", registry.get(V1 + "/a").text("/metadata/finalizers/0"));
     }
 
     @Test

@@ -135,7 +135,7 @@ definitionDivergences:
   - reason: Kubernetes fails on an apply whose object does not fit the schema of some version.
     step: '^APPLY'
     difference: '(?m)^- status 500$'
-  - reason: A write to scale changes the managers differently.
+  - reason: Kubernetes tracks a write to scale on a Scale, and Trireme tracks it on the object.
     step: '^PATCH_SCALE'
     difference: '\A((- watch|- written|- owner) .*\n?)+\z'
   - reason: Kubernetes does not ratchet an unchanged map list with missing or repeated keys.

@@ -122,7 +122,10 @@ public final class Updating {
         try {
             return planConverted(context, kind, change, live);
         } catch (ApiStatusException e) {
-            if (kind != Kind.MAIN || !Failures.isConversion(e)) {
+            // The end of the request's own time is no failure of the webhook.
+            if (kind != Kind.MAIN
+                    || !Failures.isConversion(e)
+                    || Thread.currentThread().isInterrupted()) {
                 throw e;
             }
             var released =
