@@ -106,7 +106,12 @@ final class SequenceGenerator {
     }
 
     private Step edit() {
-        return inNewSecond(Steps.edit(subject, manifests.edit()));
+        String spec = manifests.edit();
+        var edit = Steps.edit(subject, spec);
+        // A StatefulSet gives up the pods outside its ordinals, however few others are available.
+        return subject == STATEFUL_SET && spec.matches("'(replicas|ordinals)'.*")
+                ? new Step(Step.Type.DISRUPTION, edit.text(), edit.action())
+                : inNewSecond(edit);
     }
 
     private Step deleteWorkload() {
