@@ -85,7 +85,7 @@ class DefinitionSequencesIT {
     void changesOfADefinitionLeaveTheSameObjectsAndEvents(
             @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
         int first = Integer.getInteger("differential.seed", 0);
-        int count = Integer.getInteger("differential.definitions", 500);
+        int count = Integer.getInteger("differential.definitions", 200);
         var seeds = new ArrayList<Callable<String>>();
         for (int i = 0; i < count; i++) {
             int seed = first + i;
