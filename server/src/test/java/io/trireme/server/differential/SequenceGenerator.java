@@ -115,7 +115,15 @@ final class SequenceGenerator {
     }
 
     private Step deleteWorkload() {
-        return Steps.delete(subject, "w", pick("Background", "Foreground", "Orphan"));
+        var delete = Steps.delete(subject, "w", pick("Background", "Foreground", "Orphan"));
+        // Kubernetes creates the revision of a terminating StatefulSet again, and would orphan it.
+        return new Step(
+                delete.type(),
+                delete.text(),
+                side ->
+                        side.state().all(STATEFUL_SET).stream().anyMatch(Fields::terminating)
+                                ? Step.SKIPPED
+                                : delete.action().take(side));
     }
 
     private Step podChange() {
