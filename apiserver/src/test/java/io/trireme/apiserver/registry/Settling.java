@@ -20,6 +20,8 @@ final class Settling {
         Answer read(String path) throws InterruptedException;
     }
 
+    private static final String API_SERVICES = "/apis/apiregistration.k8s.io/v1/apiservices";
+
     private final Reader server;
 
     Settling(Reader server) {
@@ -30,7 +32,7 @@ final class Settling {
         // A list is consistent, so it comes from caches that hold all.
         items("/api/v1/namespaces");
         Awaitility.await()
-                .atMost(Duration.ofSeconds(10))
+                .atMost(Duration.ofSeconds(60))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(2))
                 .until(this::isDone);
@@ -42,9 +44,7 @@ final class Settling {
                 return false;
             }
         }
-        return all(
-                        "/apis/apiregistration.k8s.io/v1/apiservices",
-                        service -> !service.at("/status/conditions").isEmpty())
+        return all(API_SERVICES, service -> !service.at("/status/conditions").isEmpty())
                 && all("/apis/networking.k8s.io/v1/servicecidrs", Settling::isRangeJudged);
     }
 
@@ -64,7 +64,7 @@ final class Settling {
     private boolean isDefinitionDone(JsonNode definition) throws InterruptedException {
         String conditions = definition.at("/status/conditions").toString();
         if (!isDeleted(definition)) {
-            return conditions.contains("NamesAccepted");
+            return conditions.contains("NamesAccepted") && hasApiServices(definition);
         }
         if (!conditions.contains("InstanceDeletionInProgress")) {
             return false;
@@ -79,6 +79,29 @@ final class Settling {
                                         spec.at("/names/plural").asString()));
         return instances.status() == 200
                 && instances.json().path("items").valueStream().allMatch(Settling::isDeleted);
+    }
+
+    /** The server registers each served version of an established definition. */
+    private boolean hasApiServices(JsonNode definition) throws InterruptedException {
+        if (definition.at("/status/conditions").valueStream().noneMatch(Settling::isEstablished)) {
+            return true;
+        }
+        var names =
+                items(API_SERVICES)
+                        .valueStream()
+                        .map(one -> one.at("/metadata/name").asString())
+                        .toList();
+        String group = definition.at("/spec/group").asString();
+        return definition
+                .at("/spec/versions")
+                .valueStream()
+                .filter(version -> version.path("served").asBoolean(false))
+                .allMatch(version -> names.contains(version.path("name").asString() + "." + group));
+    }
+
+    private static boolean isEstablished(JsonNode condition) {
+        return condition.path("type").asString().equals("Established")
+                && condition.path("status").asString().equals("True");
     }
 
     private static boolean isRangeJudged(JsonNode range) {
