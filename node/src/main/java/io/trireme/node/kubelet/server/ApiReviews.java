@@ -12,6 +12,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,6 +29,9 @@ final class ApiReviews {
             super(message);
         }
     }
+
+    private static final int ATTEMPTS_MAX = 4;
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
 
     private final ApiClient client;
 
@@ -91,16 +95,31 @@ final class ApiReviews {
         var headers =
                 new TreeMap<>(
                         Map.of("accept", "application/json", "content-type", "application/json"));
-        ApiResponse response;
-        try {
-            response = client.call(new ApiCall("POST", path, headers, Json.write(review)));
-        } catch (ApiUnreachableException e) {
-            throw new FailedException(kind + " failed: " + e.getMessage());
+        return send(kind, new ApiCall("POST", path, headers, Json.write(review)));
+    }
+
+    /** A review changes nothing, so it is sent again while the API server is unavailable. */
+    private JsonNode send(String kind, ApiCall call) throws FailedException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            String problem;
+            try {
+                ApiResponse response = client.call(call);
+                if (response.success()) {
+                    return Json.parse(response.body()).path("status");
+                }
+                problem =
+                        StatusReader.read(response.status(), response.headers(), response.body())
+                                .message();
+                if (response.status() < 500 && response.status() != 429) {
+                    throw new FailedException(kind + " failed: " + problem);
+                }
+            } catch (ApiUnreachableException e) {
+                problem = e.getMessage();
+            }
+            if (attempt == ATTEMPTS_MAX) {
+                throw new FailedException(kind + " failed: " + problem);
+            }
+            Thread.sleep(RETRY_PAUSE.multipliedBy(attempt));
         }
-        if (!response.success()) {
-            var status = StatusReader.read(response.status(), response.headers(), response.body());
-            throw new FailedException(kind + " failed: " + status.message());
-        }
-        return Json.parse(response.body()).path("status");
     }
 }

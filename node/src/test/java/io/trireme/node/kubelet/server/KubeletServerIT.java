@@ -59,6 +59,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 import javax.net.ssl.SSLContext;
@@ -84,11 +85,12 @@ final class KubeletServerIT {
     private static final class Reviewer implements ApiTransport {
         final List<String> reviews = new CopyOnWriteArrayList<>();
         final CompletableFuture<Boolean> slowToken = new CompletableFuture<>();
+        final AtomicInteger failuresLeft = new AtomicInteger();
         volatile boolean down;
 
         @Override
         public ApiResponse call(ApiCall call) {
-            if (down) {
+            if (down || failuresLeft.getAndDecrement() > 0) {
                 throw ApiUnreachableException.withoutEffect(
                         "connection refused", new IOException());
             }
@@ -324,6 +326,12 @@ final class KubeletServerIT {
         assertEquals(
                 "403 Forbidden (user=joe, verb=create, resource=nodes, subresource(s)=[proxy])",
                 getAsReader("/exec/default/web/main"));
+    }
+
+    @Test
+    void reviewIsRetriedWhileTheApiServerIsBrieflyUnavailable() throws Exception {
+        reviewer.failuresLeft.set(2);
+        assertEquals("200 ok", getAsReader("/healthz"));
     }
 
     @Test
