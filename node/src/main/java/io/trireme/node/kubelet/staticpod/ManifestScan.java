@@ -3,7 +3,6 @@ package io.trireme.node.kubelet.staticpod;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.client.ObjectKey;
 
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -21,14 +20,11 @@ public record ManifestScan(SortedMap<String, Pod> pods, SortedMap<String, String
     }
 
     /**
-     * Returns the unreadable files that may still define a pod, with their faults. A file does not
-     * count if an earlier one defines a pod of that name.
-     *
-     * @param source the file that last defined the pod; if it is unknown, any file may be that one
+     * Returns the unreadable files that may still define a pod, with their faults. A pod does not
+     * record its file, so every file counts unless an earlier one defines a pod of that name.
      */
-    public SortedMap<String, String> unreadableSources(ObjectKey pod, Optional<String> source) {
+    public SortedMap<String, String> unreadableSources(ObjectKey pod) {
         var sources = new TreeMap<>(unreadable);
-        source.ifPresent(file -> sources.keySet().removeIf(other -> !other.equals(file)));
         pods.forEach((file, defined) -> {
             if (ObjectKey.of(defined).equals(pod)) {
                 sources.tailMap(file).clear();

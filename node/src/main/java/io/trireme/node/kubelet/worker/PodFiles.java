@@ -3,7 +3,6 @@ package io.trireme.node.kubelet.worker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.trireme.api.io.Durable;
 import io.trireme.node.kubelet.logs.LogLinks;
 import io.trireme.node.kubelet.pod.ContainerInstance;
 
@@ -16,7 +15,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,8 +29,6 @@ import java.util.stream.Stream;
 final class PodFiles {
     private static final Pattern LOG_DIRECTORY =
             Pattern.compile("[^_]+_[^_]+_([0-9a-f-]{36}|[0-9a-f]{32})");
-
-    private static final String MANIFEST_NAME = "manifest-name";
 
     private final Path root;
     private final Path logs;
@@ -69,19 +65,6 @@ final class PodFiles {
             chmod(Files.writeString(file, text), "rw-r--r--");
         }
         return file;
-    }
-
-    /** Records the file that defines a static pod, in case a later agent cannot read that file. */
-    void writeManifestName(String uid, String name) throws IOException {
-        if (!findManifestName(uid).equals(Optional.of(name))) {
-            Path directory = chmod(Files.createDirectories(root.resolve(uid)), "rwxr-x---");
-            Durable.write(directory.resolve(MANIFEST_NAME), name.getBytes(UTF_8));
-        }
-    }
-
-    Optional<String> findManifestName(String uid) throws IOException {
-        return Optional.of(readIfExists(root.resolve(uid, MANIFEST_NAME)))
-                .filter(name -> !name.isEmpty());
     }
 
     /** A container can enlarge the file at any moment, so the read has a limit. */

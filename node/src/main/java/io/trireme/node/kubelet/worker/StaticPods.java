@@ -128,12 +128,6 @@ final class StaticPods {
             log.atInfo().addKeyValue("pod", ObjectKey.of(pod)).log("starting static pod");
             var _ = workers.workerOf(withMirroredStatus(pod));
         }
-        for (var manifest : manifests.pods().entrySet()) {
-            String uid = manifest.getValue().getMetadata().getUid();
-            if (workers.find(uid).isPresent()) {
-                parts.files().writeManifestName(uid, manifest.getKey());
-            }
-        }
         return SCAN_PERIOD;
     }
 

@@ -53,10 +53,7 @@ final class UnmanagedStaticPods {
                 continue;
             }
             ObjectKey key = before == null ? readKey(uid) : before.key();
-            var pod =
-                    new Unmanaged(
-                            key,
-                            manifests.unreadableSources(key, parts.files().findManifestName(uid)));
+            var pod = new Unmanaged(key, manifests.unreadableSources(key));
             if (pod.faults().isEmpty()) {
                 workers.endOrphan(uid);
                 continue;

@@ -22,7 +22,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 final class ManifestDirectoryTest {
@@ -138,7 +137,7 @@ final class ManifestDirectoryTest {
     }
 
     @Test
-    void podOfAnUnknownFileMayComeFromAnyUnreadableOneThatNoValidOnePrecedes() throws IOException {
+    void podMayComeFromAnyUnreadableFileThatNoValidOnePrecedes() throws IOException {
         Files.writeString(directory.resolve("a"), "spec: [");
         Files.writeString(directory.resolve("b"), WEB);
         Files.writeString(directory.resolve("c"), "spec: [");
@@ -146,9 +145,7 @@ final class ManifestDirectoryTest {
         var web = new ObjectKey("default", "web-n1");
         var other = new ObjectKey("default", "other-n1");
 
-        assertEquals(Set.of("a", "c"), scan.unreadableSources(other, Optional.empty()).keySet());
-        assertEquals(Set.of("a"), scan.unreadableSources(web, Optional.empty()).keySet());
-        assertEquals(Set.of("c"), scan.unreadableSources(other, Optional.of("c")).keySet());
-        assertEquals(Map.of(), scan.unreadableSources(other, Optional.of("removed")));
+        assertEquals(Set.of("a", "c"), scan.unreadableSources(other).keySet());
+        assertEquals(Set.of("a"), scan.unreadableSources(web).keySet());
     }
 }

@@ -499,47 +499,31 @@ final class PodWorkersTest {
 
     @Test
     void staticPodOutlivesARestartWhileItsManifestIsUnreadable() throws Exception {
-        for (String name : List.of("fixed", "removed", "unrecorded")) {
-            writeManifest(name, "a");
-        }
+        writeManifest("fixed", "a");
+        writeManifest("removed", "a");
         start();
         Pod mirror = awaitPod("fixed-n1", PodStates::ready);
-        Path removedRecord = awaitManifestRecord("removed-n1");
-        Path record = awaitManifestRecord("unrecorded-n1");
+        awaitPod("removed-n1", PodStates::ready);
         stopKubelet();
         runtime.calls.clear();
-        // Release 0.4.0 does not record a pod's file.
-        Files.delete(record);
         Files.delete(root.resolve("manifests/removed"));
-        for (String name : List.of("fixed", "unrecorded")) {
-            Files.writeString(root.resolve("manifests", name), "\n# café", ISO_8859_1, APPEND);
-        }
+        Files.writeString(root.resolve("manifests/fixed"), "\n# café", ISO_8859_1, APPEND);
 
         node.context.metrics().removeMatching((_, _) -> true);
         start();
 
-        await().until(() ->
-                Files.notExists(removedRecord) && node.server.stored(Pod.class).size() == 2);
         await().until(() -> node.events.toString().contains("{fixed=the file is not valid UTF-8"));
-        assertEquals(List.of("stop removed-n1/a 30s"), runtime.calls);
+        assertEquals(List.of(), runtime.calls, "the unreadable file may define either pod");
 
         writeManifest("fixed", "a");
-        Files.delete(root.resolve("manifests/unrecorded"));
 
         await().until(() ->
                 node.server.stored(Pod.class).size() == 1 && runtime.containerCount() == 1);
         await().until(() -> workers.findPod(ObjectKey.of(mirror)).isPresent());
-        assertEquals(List.of("stop removed-n1/a 30s", "stop unrecorded-n1/a 30s"), runtime.calls);
+        assertEquals(List.of("stop removed-n1/a 30s"), runtime.calls);
         assertEquals(
                 mirror.getMetadata().getUid(),
                 awaitPod("fixed-n1", PodStates::ready).getMetadata().getUid());
-    }
-
-    private Path awaitManifestRecord(String pod) {
-        String uid = PodOrigin.nodeUid(awaitPod(pod, PodStates::ready));
-        Path record = root.resolve("pod-files", uid, "manifest-name");
-        await().until(() -> Files.exists(record));
-        return record;
     }
 
     @Test
