@@ -147,7 +147,7 @@ public final class ContainerStatuses {
             status.setState(terminated(latest));
             status.setReady(
                     container.role() == PodContainer.Role.INIT
-                            && situation.exitCode(container, latest) == 0);
+                            && !situation.failed(container, latest));
         }
     }
 

@@ -82,8 +82,8 @@ public record PodContainer(Container spec, Role role, Optional<String> target) {
     }
 
     /** Whether the restart policies and rules ask for a restart after this exit code. */
-    boolean restartsAfter(int exitCode, String podPolicy) {
-        if (role == Role.EPHEMERAL || (role == Role.INIT && exitCode == 0)) {
+    boolean restartsAfter(int exitCode, boolean failed, String podPolicy) {
+        if (role == Role.EPHEMERAL || (role == Role.INIT && !failed)) {
             return false;
         }
         if (findAction(exitCode).isPresent()) {
@@ -91,7 +91,7 @@ public record PodContainer(Container spec, Role role, Optional<String> target) {
         }
         return switch (restartPolicy(podPolicy)) {
             case "Never" -> false;
-            case "OnFailure" -> exitCode != 0;
+            case "OnFailure" -> failed;
             default -> true;
         };
     }

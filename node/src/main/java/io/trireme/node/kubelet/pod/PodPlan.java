@@ -200,8 +200,7 @@ public final class PodPlan {
         boolean once = situation.restartPolicy().equals("Never");
         return situation
                 .findExit(init)
-                .filter(exit ->
-                        situation.exitCode(init, exit) == 0 && !situation.restarts(init, exit))
+                .filter(exit -> !situation.failed(init, exit) && !situation.restarts(init, exit))
                 .filter(exit -> once || exit.sandboxId().equals(sandbox.id()))
                 .isPresent();
     }

@@ -14,8 +14,6 @@ import java.util.stream.Stream;
 public record PodSituation(
         Pod pod, List<PodContainer> containers, RuntimePod runtime, PodProgress progress) {
 
-    private static final int SIGKILL_EXIT = 137;
-
     public PodSituation(Pod pod, RuntimePod runtime, PodProgress progress) {
         this(pod, PodContainer.of(pod), runtime, progress);
     }
@@ -65,20 +63,23 @@ public record PodSituation(
     boolean restarts(PodContainer container, ContainerInstance exit) {
         return progress.mustRestart().contains(exit.id())
                 || isSuperseded(container, exit)
-                || container.restartsAfter(exitCode(container, exit), restartPolicy());
+                || restartsBySpec(container, exit);
+    }
+
+    boolean restartsBySpec(PodContainer container, ContainerInstance exit) {
+        return container.restartsAfter(
+                exit.status().getExitCode(), failed(container, exit), restartPolicy());
     }
 
     /**
-     * The exit code that decides what follows. An init container fails if the OOM killer ended any
-     * of its processes: on cgroup v1 a script survives that, and can exit with its work half done.
+     * An init container also fails if the OOM killer ended any of its processes: on cgroup v1 a
+     * script survives that, and can exit with 0 and its work half done.
      */
-    int exitCode(PodContainer container, ContainerInstance exit) {
-        boolean incomplete =
-                container.role() == PodContainer.Role.INIT
-                        && exit.status().getExitCode() == 0
+    boolean failed(PodContainer container, ContainerInstance exit) {
+        return exit.status().getExitCode() != 0
+                || (container.role() == PodContainer.Role.INIT
                         && exit.status().getReason().equals("OOMKilled")
-                        && !isPassedIn(exit.sandboxId(), container);
-        return incomplete ? SIGKILL_EXIT : exit.status().getExitCode();
+                        && !isPassedIn(exit.sandboxId(), container));
     }
 
     /** Whether a container that comes after this one has been created in the latest sandbox. */
@@ -132,9 +133,7 @@ public record PodSituation(
     private boolean hasCompleted() {
         return withRole(PodContainer.Role.INIT)
                         .anyMatch(init ->
-                                findFinalExit(init)
-                                        .filter(exit -> exitCode(init, exit) != 0)
-                                        .isPresent())
+                                findFinalExit(init).filter(exit -> failed(init, exit)).isPresent())
                 || withRole(PodContainer.Role.APP).allMatch(app -> findFinalExit(app).isPresent());
     }
 

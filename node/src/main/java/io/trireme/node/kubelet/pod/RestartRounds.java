@@ -44,23 +44,22 @@ final class RestartRounds {
 
     /** A sidecar that is stopped because its pod has ended must not start the pod again. */
     private static boolean hadEnded(PodSituation situation, ContainerInstance sidecar) {
-        Function<PodContainer, Optional<Integer>> finalCode =
+        Function<PodContainer, Optional<Boolean>> finallyFailed =
                 container ->
                         findExit(situation, container, sidecar.round())
                                 .filter(exit ->
                                         exit.status().getFinishedAt()
                                                 <= sidecar.status().getFinishedAt())
-                                .map(exit -> exit.status().getExitCode())
-                                .filter(code ->
-                                        !container.restartsAfter(code, situation.restartPolicy()));
+                                .filter(exit -> !situation.restartsBySpec(container, exit))
+                                .map(exit -> situation.failed(container, exit));
         return situation
                         .withRole(PodContainer.Role.APP)
-                        .map(finalCode)
+                        .map(finallyFailed)
                         .allMatch(Optional::isPresent)
                 || situation
                         .withRole(PodContainer.Role.INIT)
-                        .map(finalCode)
-                        .anyMatch(code -> code.orElse(0) != 0);
+                        .map(finallyFailed)
+                        .anyMatch(failed -> failed.orElse(false));
     }
 
     private static Optional<ContainerInstance> findExit(

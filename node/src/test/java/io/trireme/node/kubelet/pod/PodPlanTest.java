@@ -372,4 +372,29 @@ class PodPlanTest {
         assertEquals(plan, scene.plan());
         assertEquals("", scene.running("a").plan());
     }
+
+    @ParameterizedTest
+    @CsvSource({"NotIn,0,stop s0", "In,137,stop s0", "In,0,start x1"})
+    void restartRuleOfAnOomKilledInitContainerMatchesItsOwnExitCode(
+            String operator, int code, String plan) {
+        var scene =
+                new Scene(
+                        "{'restartPolicy':'Never','initContainers':[{'name':'x','restartPolicyRules':[{'action':'RestartAllContainers','exitCodes':{'operator':'%s','values':[%d]}}]}],'containers':[{'name':'a'}]}"
+                                .formatted(operator, code));
+        scene.sandbox(true).add("x", Duration.ZERO, status -> status.setReason("OOMKilled"));
+        assertEquals(plan, scene.plan());
+    }
+
+    @Test
+    void sidecarThatEndsAfterAnOomKilledInitContainerDoesNotRestartThePod() {
+        var scene =
+                new Scene(
+                        "{'restartPolicy':'Never','initContainers':[{'name':'side','restartPolicy':'Always',"
+                                + RESTART_ALL
+                                + "},{'name':'x'}],'containers':[{'name':'a'}]}");
+        scene.sandbox(true)
+                .exited("side", 143)
+                .add("x", Duration.ZERO, status -> status.setReason("OOMKilled"));
+        assertEquals("stop s0", scene.plan());
+    }
 }
