@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Replaces all files of a volume at once, in the layout that applications watch for:
@@ -21,7 +23,8 @@ import java.util.TreeMap;
  * </pre>
  *
  * A new version is written to a directory of its own, and one rename of {@code ..data} publishes
- * it.
+ * it. A mount point has to outlive the versions, so a directory that leads to one is real, and its
+ * entries are the links: {@code dir/key -> ../..data/dir/key}.
  */
 final class AtomicWriter {
     private static final FileName DATA = FileName.of("..data");
@@ -33,8 +36,10 @@ final class AtomicWriter {
 
     private final Descriptor volume;
     private final Ownership ownership;
+    private final Set<List<FileName>> mountParents;
 
-    AtomicWriter(Descriptor volume, Ownership ownership) {
+    AtomicWriter(Descriptor volume, Ownership ownership, Set<List<FileName>> mountParents) {
+        this.mountParents = mountParents;
         this.volume = volume;
         this.ownership = ownership;
     }
@@ -111,31 +116,91 @@ final class AtomicWriter {
         }
     }
 
-    /**
-     * Links the version's top-level names, and removes other links and versions. Ordinary files and
-     * directories stay: they are mount points of nested volumes, or were created for a subPath.
-     */
+    /** Removes other versions, and links this one. */
     private void tidy(Optional<FileName> version) throws IOException {
-        var unlinked = new LinkedHashSet<FileName>();
-        if (version.isPresent()) {
-            try (var directory = volume.openDirectory(version.get())) {
-                unlinked.addAll(directory.list());
-            }
-        }
         for (FileName name : volume.list()) {
-            if (unlinked.remove(name) || name.equals(DATA) || version.equals(Optional.of(name))) {
-                continue;
-            }
             if (name.octets().startsWith("..")
-                    || volume.status(name).type() == FileStatus.Type.SYMLINK) {
+                    && !name.equals(DATA)
+                    && !version.equals(Optional.of(name))) {
                 TreeRemoval.remove(volume, name);
             }
         }
+        if (version.isPresent()) {
+            link(volume, List.of(), version.get());
+        }
+    }
+
+    /**
+     * Links the names that the version has in one directory, and removes the links of other names.
+     * Ordinary files and directories stay: they are mount points of nested volumes, or were created
+     * for a subPath.
+     */
+    private void link(Descriptor directory, List<FileName> path, FileName version)
+            throws SystemCallException {
+        var unlinked = new LinkedHashSet<>(list(volume, concat(List.of(version), path)));
+        for (FileName name : directory.list()) {
+            if (!unlinked.remove(name) && isOwnLink(directory, concat(path, List.of(name)))) {
+                directory.unlink(name);
+            }
+        }
         for (FileName name : unlinked) {
-            volume.createLink(name, new FileName(DATA.octets() + "/" + name.octets()));
+            List<FileName> entry = concat(path, List.of(name));
+            if (mountParents.contains(entry)) {
+                directory.ensureDirectory(name, DIRECTORY_MODE).close();
+            } else {
+                directory.createLink(name, target(entry));
+            }
             // The volume is sticky, and there protected_symlinks lets everybody follow only the
             // links of the directory's owner. So the link stays root's and only gets the group.
-            volume.setOwner(name, Descriptor.UNCHANGED, ownership.group());
+            directory.setOwner(name, Descriptor.UNCHANGED, ownership.group());
         }
+        for (FileName name : directory.list()) {
+            List<FileName> entry = concat(path, List.of(name));
+            if (mountParents.contains(entry) && isDirectory(directory, name)) {
+                try (var below = directory.openDirectory(name)) {
+                    link(below, entry, version);
+                }
+            }
+        }
+    }
+
+    /** Below the top, a mount that propagates to the node can show the links of another volume. */
+    private static boolean isOwnLink(Descriptor directory, List<FileName> path)
+            throws SystemCallException {
+        FileName name = path.getLast();
+        return !name.equals(DATA)
+                && directory.status(name).type() == FileStatus.Type.SYMLINK
+                && (path.size() == 1 || directory.readLink(name).equals(target(path)));
+    }
+
+    private static FileName target(List<FileName> path) {
+        return new FileName(
+                "../".repeat(path.size() - 1)
+                        + FileName.join(concat(List.of(DATA), path)).octets());
+    }
+
+    /** Empty if the path is not a directory. */
+    private static List<FileName> list(Descriptor parent, List<FileName> path)
+            throws SystemCallException {
+        if (path.isEmpty()) {
+            return parent.list();
+        }
+        if (!isDirectory(parent, path.getFirst())) {
+            return List.of();
+        }
+        try (var directory = parent.openDirectory(path.getFirst())) {
+            return list(directory, path.subList(1, path.size()));
+        }
+    }
+
+    private static boolean isDirectory(Descriptor parent, FileName name)
+            throws SystemCallException {
+        return parent.findStatus(name)
+                .filter(status -> status.type() == FileStatus.Type.DIRECTORY)
+                .isPresent();
+    }
+
+    private static List<FileName> concat(List<FileName> first, List<FileName> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
     }
 }

@@ -63,20 +63,13 @@ final class ContainerMounts {
     /** A projection is mounted read-only, so the runtime cannot create mount points in it. */
     private static void createNestedMountPoints(
             Container container, VolumeMount outer, String volumePath) {
-        List<FileName> prefix = FileName.of(outer.getMountPath()).components();
-        for (VolumeMount mount : container.getVolumeMounts()) {
-            List<FileName> path = FileName.of(mount.getMountPath()).components();
-            if (path.size() <= prefix.size()
-                    || !path.subList(0, prefix.size()).equals(prefix)
-                    || path.contains(FileName.PARENT)) {
-                continue;
-            }
+        for (List<FileName> path : NestedMounts.below(container, outer)) {
             try (var volume = Descriptor.openTrusted(FileName.of(volumePath))) {
-                createDirectories(volume, path.subList(prefix.size(), path.size()));
+                createDirectories(volume, path);
             } catch (IOException e) {
                 throw new ContainerConfigException(
                         "cannot create the mount point %s in volume \"%s\": %s"
-                                .formatted(mount.getMountPath(), outer.getName(), e.getMessage()),
+                                .formatted(FileName.join(path), outer.getName(), e.getMessage()),
                         e);
             }
         }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.trireme.api.text.GoText;
 
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +34,11 @@ record FileName(String octets) {
             throw new VolumeException(GoText.quoted(text) + " is not a valid directory name");
         }
         return name;
+    }
+
+    static FileName join(List<FileName> components) {
+        return new FileName(
+                components.stream().map(FileName::octets).collect(Collectors.joining("/")));
     }
 
     boolean isAbsolute() {

@@ -137,7 +137,8 @@ final class PodVolumes {
                 kind == VolumeKind.CONFIG_MAP
                         ? directory.openOnDisk(kind, volume.getName(), ownership)
                         : directory.openInMemory(kind, volume.getName(), ownership, 0)) {
-            var writer = new AtomicWriter(root, ownership);
+            var writer =
+                    new AtomicWriter(root, ownership, NestedMounts.parents(pod, volume.getName()));
             Optional<Map<String, byte[]>> published = writer.recover();
             Instant now = context.clock().instant();
             var wanted = Projection.collect(pod, volume, sources, published.orElse(Map.of()), now);

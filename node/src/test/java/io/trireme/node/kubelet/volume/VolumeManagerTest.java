@@ -303,6 +303,33 @@ final class VolumeManagerTest {
         assertEquals(List.of("v"), names(config.getParent()));
     }
 
+    @Test
+    void mountPointBesideAnItemOutlivesUpdatesOfTheItem() throws Exception {
+        Pod pod =
+                FakeNode.pod(
+                        "u",
+                        """
+                        `volumes`:[{`name`:`e`,`emptyDir`:{}},{`name`:`v`,`configMap`:{`name`:`c`,
+                          `optional`:true,`items`:[{`key`:`one`,`path`:`a/b/one`},{`key`:`two`,`path`:`a/x/two`}]}}],
+                        `containers`:[{`name`:`app`,`volumeMounts`:[
+                          {`name`:`v`,`mountPath`:`/etc/app`},
+                          {`name`:`e`,`mountPath`:`/etc/app/a/b/c`},
+                          {`name`:`e`,`mountPath`:`/etc/app/a/b/c/d`}]}]
+                        """);
+        node.put(ConfigMap.class, "c", "`data`:{`one`:`1`}");
+        var _ = volumes.setUp(pod);
+        var _ = volumes.mounts(pod, pod.getSpec().getContainers().getFirst(), Map.of());
+        assertEquals("1", Files.readString(config.resolve("a/b/one")));
+        Object inode = Files.getAttribute(config.resolve("a/b/c"), "unix:ino");
+
+        node.put(ConfigMap.class, "c", "`data`:{`two`:`2`}");
+        var _ = volumes.setUp(pod);
+
+        assertEquals("2", Files.readString(config.resolve("a/x/two")));
+        assertEquals(List.of("c"), names(config.resolve("a/b")));
+        assertEquals(inode, Files.getAttribute(config.resolve("a/b/c"), "unix:ino"));
+    }
+
     private static Cri.Mount.Builder mount(String containerPath, Path hostPath) {
         return Cri.Mount.newBuilder()
                 .setContainerPath(containerPath)
