@@ -47,6 +47,10 @@ final class PodBindings {
      * @param done receives a success if the pod is bound
      */
     void start(Assumption assumption, Consumer<Status> done) {
+        if (assumption.waits()) {
+            // The nomination keeps the pod's room for the next leader and from an autoscaler.
+            term.statuses().nominate(assumption.pod(), assumption.nodeName());
+        }
         term.start("bind-" + assumption.pod().key(), () -> run(assumption, done))
                 .ifPresent(thread -> assumption.onGone(thread::interrupt));
     }

@@ -111,9 +111,10 @@ final class PodStatusWriter {
                         failure.nominatedNode()));
     }
 
-    synchronized void clearNomination(PodInfo pod) {
+    /** The empty node name removes the nomination. */
+    synchronized void nominate(PodInfo pod, String node) {
         Entry entry = entries.computeIfAbsent(pod.key(), _ -> new Entry(pod));
-        want(entry, entry.wanted.nominating(""));
+        want(entry, entry.wanted.nominating(node));
     }
 
     synchronized void forget(ObjectKey pod) {

@@ -298,7 +298,7 @@ final class SchedulingLoop implements Environment {
 
     @Override
     public void nominationCleared(PodInfo pod) {
-        callersTerm().statuses().clearNomination(pod);
+        callersTerm().statuses().nominate(pod, "");
     }
 
     @Override

@@ -18,7 +18,7 @@ public final class Assumption implements Outcome {
     final CycleState state;
     final QueuedPod entry;
     final long startNanos;
-    final PermitWait permit = new PermitWait();
+    final BindingWait wait = new BindingWait();
     private final PodInfo pod;
     private final String nodeName;
     private volatile Observed observed = Observed.PENDING;
@@ -62,10 +62,14 @@ public final class Assumption implements Outcome {
         }
     }
 
+    /** Whether {@link #prepare} has anything to wait for. */
+    public boolean waits() {
+        return framework.isWaiting(pod);
+    }
+
     /** Waits for the Permit plugins and runs the PreBind plugins. */
     public Status prepare() throws InterruptedException {
-        Status permitted = permit.awaitDecision();
-        return permitted.isSuccess() ? framework.preBind(state, pod, nodeName) : permitted;
+        return wait.pass(() -> framework.preBind(state, pod, nodeName));
     }
 
     /** Runs a binding extender or the Bind plugins, whose exceptions pass through. */

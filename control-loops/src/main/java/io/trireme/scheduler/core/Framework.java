@@ -164,19 +164,29 @@ final class Framework implements QueuePlugins {
         }
     }
 
-    /** Succeeds also if plugins make the pod wait, which they do through {@code wait}. */
-    Status permit(CycleState state, PodInfo pod, String nodeName, PermitWait wait) {
+    /**
+     * Succeeds also if Permit or PreBind plugins make the pod wait, which they do through {@code
+     * wait}.
+     */
+    Status permit(CycleState state, PodInfo pod, String nodeName, BindingWait wait) {
         long start = now();
         for (Enabled<Plugin.Permit> one : permits) {
             Status status = guarded(one, pod, plugin -> plugin.permit(state, pod, nodeName));
             if (status.code() == Status.Code.WAIT) {
                 wait.waitFor(one.name(), one.plugin().permitTimeout());
-                shared.permitWaits().put(pod.uid(), wait);
+                shared.waits().put(pod.uid(), wait);
             } else if (!status.isSuccess()) {
                 return finished(ExtensionPoint.PERMIT, status, start);
             }
         }
+        if (preBinds.stream().anyMatch(one -> one.plugin().needsPreBind(state))) {
+            shared.waits().put(pod.uid(), wait);
+        }
         return finished(ExtensionPoint.PERMIT, Status.SUCCESS, start);
+    }
+
+    boolean isWaiting(PodInfo pod) {
+        return shared.waits().containsKey(pod.uid());
     }
 
     Status preBind(CycleState state, PodInfo pod, String nodeName) throws InterruptedException {

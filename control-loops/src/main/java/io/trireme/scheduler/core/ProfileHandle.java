@@ -103,9 +103,7 @@ final class ProfileHandle implements Handle {
 
     @Override
     public Optional<WaitingPod> findWaitingPod(String uid) {
-        return Optional.ofNullable(shared.permitWaits().get(uid))
-                .filter(PermitWait::isWaiting)
-                .map(WaitingPod.class::cast);
+        return Optional.ofNullable(shared.waits().get(uid));
     }
 
     @Override

@@ -241,7 +241,7 @@ public final class SchedulerCore {
         place(pod.on(node));
         Status status = assumption.framework.reserve(assumption.state, pod, node);
         if (status.isSuccess()) {
-            status = assumption.framework.permit(assumption.state, pod, node, assumption.permit);
+            status = assumption.framework.permit(assumption.state, pod, node, assumption.wait);
         }
         return status.isSuccess() ? assumption : bindingFailed(assumption, status).orElseThrow();
     }
@@ -271,7 +271,7 @@ public final class SchedulerCore {
     }
 
     private boolean endBinding(Assumption assumption) {
-        shared.permitWaits().remove(assumption.pod().uid(), assumption.permit);
+        shared.waits().remove(assumption.pod().uid(), assumption.wait);
         return binding.remove(assumption);
     }
 
@@ -279,6 +279,8 @@ public final class SchedulerCore {
     private boolean forget(Assumption assumption) {
         assumption.framework.unreserve(assumption.state, assumption.pod(), assumption.nodeName());
         if (!assumed.remove(assumption.pod().key(), assumption)) {
+            // The pods that its deletion woke may have found its volumes still reserved.
+            released(assumption.pod().on(assumption.nodeName()));
             return false;
         }
         cache.removePod(assumption.pod().key()).ifPresent(this::released);

@@ -8,12 +8,12 @@ import java.util.Map;
 /**
  * The state that all profiles share.
  *
- * @param permitWaits by pod uid; any thread may read it
+ * @param waits by pod uid; any thread may read it
  */
 record SchedulerState(
         Environment environment,
         List<Extender> extenders,
         ClusterCache cache,
         Nominations nominations,
-        Map<String, PermitWait> permitWaits,
+        Map<String, BindingWait> waits,
         Map<Class<?>, Object> pluginState) {}

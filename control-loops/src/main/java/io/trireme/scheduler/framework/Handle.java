@@ -61,7 +61,7 @@ public interface Handle {
     /** Moves a pending pod to the active queue, if PreEnqueue admits it. Any thread may call it. */
     void activate(ObjectKey pod);
 
-    /** The pod with this uid if it waits at Permit. Any thread may call it. */
+    /** The pod with this uid if it is assumed and has had to wait. Any thread may call it. */
     Optional<WaitingPod> findWaitingPod(String uid);
 
     /** Runs the filters with and without the node's nominated pods of equal or higher priority. */

@@ -74,6 +74,11 @@ public interface Plugin {
     }
 
     interface PreBind extends Plugin {
+        /**
+         * Whether {@link #preBind} has anything to do, which makes the pod a {@link WaitingPod}.
+         */
+        boolean needsPreBind(CycleState state);
+
         Status preBind(CycleState state, PodInfo pod, String nodeName) throws InterruptedException;
     }
 

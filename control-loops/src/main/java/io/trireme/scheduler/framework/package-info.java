@@ -18,7 +18,8 @@
  * Unreserve. The snapshot does not change during a scheduling cycle. These extension points must
  * not call the API server: they use {@link Handle#runAsync}. PreBind, Bind and PostBind run on a
  * virtual thread per pod, may block, must not read the snapshot, and are interrupted when the pod
- * is deleted or the term ends. An exception from a plugin fails the attempt of that pod only.
+ * is deleted or the term ends; PreBind also when the pod is preempted. An exception from a plugin
+ * fails the attempt of that pod only.
  *
  * <p>PreFilter, Filter, PreScore and Score write nothing but the {@link CycleState}, because {@link
  * PodEvaluator} runs them too.

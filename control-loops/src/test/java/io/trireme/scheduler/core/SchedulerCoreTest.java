@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.trireme.scheduler.framework.CycleState;
 import io.trireme.scheduler.framework.Extender;
 import io.trireme.scheduler.framework.Handle;
@@ -81,6 +82,47 @@ class SchedulerCoreTest {
             assertEquals("idle", scheduler.next());
             scheduler.nanos++;
         }
+    }
+
+    @Test
+    void failedBindingGivesItsRoomToAWaitingPodAtOnce() throws InterruptedException {
+        scheduler.put(node("a", "z"), pod("p", requests("cpu: '4'")));
+        Assumption assumption = assume(scheduler);
+        assertEquals(NO_CPU, scheduler.schedule(pod("waiting", requests("cpu: '4'"))));
+
+        scheduler.core.bindingFailed(assumption, Status.error("rejected"));
+
+        assertEquals("waiting", assume(scheduler).pod().key().name());
+    }
+
+    @Test
+    void podThatIsDeletedDuringItsBindingFreesItsRoomAtOnce() throws InterruptedException {
+        Pod deleted = pod("p", requests("cpu: '4'"));
+        scheduler.put(node("a", "z"), deleted);
+        Assumption assumption = assume(scheduler);
+        assertEquals(NO_CPU, scheduler.schedule(pod("waiting", requests("cpu: '4'"))));
+
+        scheduler.delete(deleted);
+
+        assertEquals(Assumption.Observed.GONE, assumption.observed());
+        assertEquals("a", scheduler.next());
+    }
+
+    @Test
+    void endOfANominationWakesThePodsThatItKeptOut() throws InterruptedException {
+        Pod nominee =
+                new PodBuilder(pod("nominee", "priority: 5, " + requests("cpu: '5'")))
+                        .withNewStatus()
+                        .withNominatedNodeName("a")
+                        .endStatus()
+                        .build();
+        scheduler.put(node("a", "z"));
+        assertEquals(NO_CPU, scheduler.schedule(nominee));
+        assertEquals(NO_CPU, scheduler.schedule(pod("waiting", requests("cpu: '1'"))));
+
+        scheduler.delete(nominee);
+
+        assertEquals("a", scheduler.next());
     }
 
     @Test

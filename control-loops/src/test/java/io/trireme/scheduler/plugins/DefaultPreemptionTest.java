@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
@@ -82,15 +83,7 @@ class DefaultPreemptionTest {
         cluster.add(node("a", 2), node("b", 2), pod("p", cpu, "priority: 1000"));
         addRunning(running);
         if (budget != null) {
-            cluster.add(
-                    yaml(
-                            PodDisruptionBudget.class,
-                            """
-                            metadata: {name: budget, namespace: shop}
-                            spec: {selector: {matchLabels: {app: %s}}}
-                            status: {disruptionsAllowed: %s}
-                            """
-                                    .formatted((Object[]) budget.split(":", -1))));
+            addBudget(budget);
         }
         cluster.start();
 
@@ -100,6 +93,43 @@ class DefaultPreemptionTest {
         }
         cluster.awaitOutcome("p", victims.substring(0, 1));
         assertEquals(List.of(), terminating());
+    }
+
+    @Test
+    void firstPreemptionWaitsUntilTheBudgetsCanBeRead() {
+        cluster.add(node("a", 2), pod("p", 1, "priority: 1000"));
+        addRunning("a1:1:10:0 a2:1:100:0");
+        addBudget("a1:0");
+        var reads = new AtomicInteger();
+        cluster.server()
+                .intercept(call -> {
+                    if (call.pathAndQuery().contains("/poddisruptionbudgets")
+                            && reads.getAndIncrement() < 2) {
+                        throw new ApiClientException(ApiStatus.badRequest("not now"));
+                    }
+                });
+        cluster.start();
+
+        eventually(() -> assertEquals(List.of("a2"), terminating()));
+    }
+
+    @Test
+    void nominationHoldsBeforeItIsWritten() {
+        cluster.add(node("a", 2), pod("p", 2, "priority: 100"), pod("lower", 1, "priority: 10"));
+        addRunning("a1:1:10:0");
+        var gate = new CompletableFuture<Void>();
+        cluster.server()
+                .intercept(call -> {
+                    if (writesPod(call) && target(call).equals("p")) {
+                        gate.join();
+                    }
+                });
+        cluster.start();
+        try {
+            cluster.awaitOutcome("lower", NO_VICTIMS);
+        } finally {
+            gate.complete(null);
+        }
     }
 
     @Test
@@ -346,6 +376,18 @@ class DefaultPreemptionTest {
         var backoff = Duration.ofSeconds(1);
         var policy = new SchedulerPolicy(List.of(profile), List.of(extenders), backoff, backoff);
         cluster.start(config -> config.withPolicy(policy));
+    }
+
+    private void addBudget(String budget) {
+        cluster.add(
+                yaml(
+                        PodDisruptionBudget.class,
+                        """
+                        metadata: {name: budget, namespace: shop}
+                        spec: {selector: {matchLabels: {app: %s}}}
+                        status: {disruptionsAllowed: %s}
+                        """
+                                .formatted((Object[]) budget.split(":", -1))));
     }
 
     private void addRunning(String pods) {

@@ -32,6 +32,7 @@ import io.trireme.controllers.device.PodResourceClaims;
 import io.trireme.controllers.device.ResourceClaim;
 import io.trireme.controllers.device.ResourceSlice;
 import io.trireme.scheduler.explain.Explainer;
+import io.trireme.scheduler.framework.PodInfo;
 import io.trireme.scheduler.framework.Profile;
 import io.trireme.scheduler.framework.SchedulerPolicy;
 
@@ -209,6 +210,7 @@ class DynamicResourcesTest {
         String report =
                 "devices: [{driver: d.io, pool: n1, device: a, conditions: [{status: 'True', type: ";
         eventually(() -> assertTrue(cluster.storedClaim("p").allocated()));
+        eventually(() -> assertEquals("n1", PodInfo.of(cluster.stored("p")).nominatedNodeName()));
 
         patchStatus("p", report + "Down}]}]");
         eventually(() -> {

@@ -31,10 +31,13 @@ import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import io.trireme.api.pod.PodStates;
+import io.trireme.api.status.ApiStatus;
+import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.controllers.volume.ReservationPlan;
 import io.trireme.controllers.volume.VolumeStates;
+import io.trireme.scheduler.framework.PodInfo;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,6 +49,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -227,6 +231,52 @@ class VolumePluginsTest {
         completeBinding("c", "v");
 
         cluster.awaitOutcome("first", "n2");
+    }
+
+    @Test
+    void volumeThatADeletedPodReleasesLateGoesToAWaitingPod() throws InterruptedException {
+        cluster.add(STATIC, claim("c", "1Gi"), claim("d", "1Gi"), local(volume("v", "1Gi"), "n2"));
+        cluster.add(pod("first", 1, "priority: 1, " + uses("c")), pod("second", 1, uses("d")));
+        var gate = new CompletableFuture<Void>();
+        var writes = new AtomicInteger();
+        cluster.server()
+                .intercept(call -> {
+                    if (call.pathAndQuery().contains("/persistentvolumes/")
+                            && writes.getAndIncrement() == 0) {
+                        gate.join();
+                        throw new ApiClientException(ApiStatus.badRequest("not now"));
+                    }
+                });
+        cluster.start();
+        try {
+            eventually(() -> assertEquals(1, writes.get()));
+            eventually(() -> assertEquals(NO_VOLUME, outcome("second")));
+            cluster.remove("first");
+            cluster.add(pod("later", 1, ""));
+            cluster.awaitOutcome("later", "n1");
+        } finally {
+            gate.complete(null);
+        }
+
+        eventually(() -> assertEquals("v for d", bindings()));
+    }
+
+    @Test
+    void podThatWaitsForItsVolumeIsNominatedAndLosesOnlyItsPlaceToAPreemptor() {
+        cluster.add(DYNAMIC, claim("c", "1Gi"), pod("waiting", 5, uses("c")));
+        cluster.start();
+        eventually(() -> assertEquals("n1", nominatedNode("waiting")));
+
+        cluster.add(pod("urgent", 64, "priority: 9"));
+
+        cluster.awaitOutcome("urgent", "n1");
+        cluster.awaitMessage("waiting", "Insufficient cpu");
+        eventually(() -> assertEquals("", nominatedNode("waiting")));
+        assertFalse(PodStates.terminating(cluster.stored("waiting")));
+    }
+
+    private String nominatedNode(String pod) {
+        return PodInfo.of(cluster.stored(pod)).nominatedNodeName();
     }
 
     @Test

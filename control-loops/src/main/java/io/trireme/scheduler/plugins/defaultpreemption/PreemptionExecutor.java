@@ -43,19 +43,37 @@ final class PreemptionExecutor {
     }
 
     void start(PodInfo preemptor, Candidate candidate) {
+        // Reject on the scheduling thread, where a victim cannot have left its node since the dry
+        // run.
+        var bound = new ArrayList<Victim>();
+        for (Victim victim : candidate.running()) {
+            if (rejectIfWaiting(victim)) {
+                handle.events()
+                        .normal(
+                                victim.info().pod(),
+                                "Preempted",
+                                message(preemptor, candidate.node())
+                                        + " (in kube-scheduler memory).");
+            } else {
+                bound.add(victim);
+            }
+        }
         running.put(preemptor.uid(), false);
         try {
-            handle.runAsync("preemption for " + preemptor.key(), () -> run(preemptor, candidate));
+            handle.runAsync(
+                    "preemption for " + preemptor.key(),
+                    () -> run(preemptor, candidate.node(), bound));
         } catch (IllegalStateException e) {
             running.remove(preemptor.uid());
             throw e;
         }
     }
 
-    private void run(PodInfo preemptor, Candidate candidate) throws InterruptedException {
+    private void run(PodInfo preemptor, String node, List<Victim> victims)
+            throws InterruptedException {
         boolean done = false;
         try {
-            preempt(preemptor, candidate);
+            preempt(preemptor, node, victims);
             done = true;
         } catch (RuntimeException e) {
             Thread.sleep(FAILURE_PAUSE);
@@ -67,39 +85,35 @@ final class PreemptionExecutor {
         }
     }
 
-    private void preempt(PodInfo preemptor, Candidate candidate) throws InterruptedException {
+    private void preempt(PodInfo preemptor, String node, List<Victim> victims)
+            throws InterruptedException {
         var nomination = JsonNodeFactory.instance.objectNode();
-        nomination.put("nominatedNodeName", candidate.node());
+        nomination.put("nominatedNodeName", node);
         Optional<Pod> nominated = patchStatus(preemptor, nomination);
         if (nominated.filter(PreemptionExecutor::needsNode).isEmpty()) {
             return;
         }
-        String message = "Preempted by pod " + preemptor.uid() + " on node " + candidate.node();
         var marked = new ArrayList<Pod>();
-        for (Victim victim : candidate.running()) {
-            if (rejectIfWaiting(victim)) {
-                handle.events()
-                        .normal(
-                                victim.info().pod(),
-                                "Preempted",
-                                message + " (in kube-scheduler memory).");
-            } else {
-                patchStatus(victim.info(), mark(victim)).ifPresent(marked::add);
-            }
+        for (Victim victim : victims) {
+            patchStatus(victim.info(), mark(victim)).ifPresent(marked::add);
         }
         for (Pod victim : marked) {
             if (handle.client().resource(Pod.class).delete(victim)) {
-                handle.events().normal(victim, "Preempted", message);
+                handle.events().normal(victim, "Preempted", message(preemptor, node));
             }
         }
         awaitCache(marked);
+    }
+
+    private static String message(PodInfo preemptor, String node) {
+        return "Preempted by pod " + preemptor.uid() + " on node " + node;
     }
 
     private static boolean needsNode(Pod pod) {
         return PodStates.node(pod).isEmpty() && PodStates.active(pod);
     }
 
-    /** A victim that waits at Permit is not bound yet, and only loses its place. */
+    /** A victim that waits for volumes or devices is not bound yet, and only loses its place. */
     private boolean rejectIfWaiting(Victim victim) {
         return handle.findWaitingPod(victim.info().uid())
                 .filter(waiting -> waiting.reject("DefaultPreemption", "preempted"))

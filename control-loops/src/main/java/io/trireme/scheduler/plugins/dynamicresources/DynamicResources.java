@@ -292,6 +292,11 @@ public final class DynamicResources
     }
 
     @Override
+    public boolean needsPreBind(CycleState state) {
+        return state.find(RESERVED).isPresent();
+    }
+
+    @Override
     public Status preBind(CycleState state, PodInfo pod, String nodeName)
             throws InterruptedException {
         Optional<Attempt> attempt = state.find(RESERVED);

@@ -152,6 +152,11 @@ public final class VolumeBinding
     }
 
     @Override
+    public boolean needsPreBind(CycleState state) {
+        return state.find(BINDINGS).isPresent();
+    }
+
+    @Override
     public Status preBind(CycleState state, PodInfo pod, String nodeName)
             throws InterruptedException {
         Optional<Bindings> bindings = state.find(BINDINGS);

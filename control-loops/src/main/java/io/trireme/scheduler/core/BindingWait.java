@@ -7,21 +7,24 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** The wait of one pod for its Permit plugins. Thread-safe. */
-final class PermitWait implements WaitingPod {
+/** The wait of one pod for its Permit and PreBind plugins. Thread-safe. */
+final class BindingWait implements WaitingPod {
     /** The timeouts of the plugins that have not allowed the pod yet. */
     private final Map<String, Duration> pending = new LinkedHashMap<>();
 
     private Status result = Status.SUCCESS;
+    private Optional<Thread> preBinding = Optional.empty();
+    private boolean passed;
+
+    interface Step {
+        Status run() throws InterruptedException;
+    }
 
     synchronized void waitFor(String plugin, Duration timeout) {
         pending.put(plugin, timeout);
-    }
-
-    synchronized boolean isWaiting() {
-        return !pending.isEmpty();
     }
 
     @Override
@@ -32,16 +35,38 @@ final class PermitWait implements WaitingPod {
 
     @Override
     public synchronized boolean reject(String plugin, String message) {
-        if (pending.isEmpty()) {
+        if (passed) {
             return false;
         }
         result = Status.unschedulable(message).withPlugin(plugin);
         pending.clear();
+        preBinding.ifPresent(Thread::interrupt);
         notifyAll();
         return true;
     }
 
-    synchronized Status awaitDecision() throws InterruptedException {
+    /** Waits for the Permit plugins and runs PreBind. After a success, no rejection is accepted. */
+    Status pass(Step preBind) throws InterruptedException {
+        Status status = awaitPermits();
+        try {
+            return end(status.isSuccess() ? preBind.run() : status);
+        } catch (InterruptedException e) {
+            Status ended = end(Status.error("interrupted"));
+            if (!ended.isRejected()) {
+                throw e;
+            }
+            return ended;
+        }
+    }
+
+    private synchronized Status end(Status prepared) {
+        preBinding = Optional.empty();
+        Status status = result.isSuccess() ? prepared : result;
+        passed = status.isSuccess();
+        return status;
+    }
+
+    private synchronized Status awaitPermits() throws InterruptedException {
         long start = System.nanoTime();
         while (!pending.isEmpty()) {
             var shortest = Collections.min(pending.entrySet(), Map.Entry.comparingByValue());
@@ -57,6 +82,7 @@ final class PermitWait implements WaitingPod {
                                 + shortest.getKey());
             }
         }
+        preBinding = Optional.of(Thread.currentThread());
         return result;
     }
 }
