@@ -1,10 +1,7 @@
 package io.trireme.api.codec;
 
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
-import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.error.YAMLException;
-import org.yaml.snakeyaml.reader.StreamReader;
-import org.yaml.snakeyaml.scanner.ScannerImpl;
 import org.yaml.snakeyaml.tokens.ScalarToken;
 import org.yaml.snakeyaml.tokens.Token;
 
@@ -62,20 +59,13 @@ public final class YamlTabs {
 
     /** Passes each token with the number of braces and brackets that are open before it. */
     private static void scan(String text, ObjIntConsumer<Token> visitor) {
-        var options = new LoaderOptions();
-        options.setCodePointLimit(Integer.MAX_VALUE);
-        var scanner = new ScannerImpl(new StreamReader(text), options);
+        var scanner = new YamlScanner(text);
         try {
             // The parser rejects a deeper document, and scanning one is slow.
-            for (int depth = 0;
-                    depth <= Json.DEPTH_MAX + 1 && !scanner.checkToken(Token.ID.StreamEnd); ) {
-                Token token = scanner.getToken();
-                visitor.accept(token, depth);
-                switch (token.getTokenId()) {
-                    case FlowMappingStart, FlowSequenceStart -> depth++;
-                    case FlowMappingEnd, FlowSequenceEnd -> depth = Math.max(0, depth - 1);
-                    default -> {}
-                }
+            while (scanner.depth() <= Json.DEPTH_MAX + 1
+                    && !scanner.checkToken(Token.ID.StreamEnd)) {
+                int depth = scanner.depth();
+                visitor.accept(scanner.getToken(), depth);
             }
         } catch (YAMLException _) {
             // The parser fails at the same place and reports it.

@@ -3,7 +3,6 @@ package io.trireme.api.codec;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.common.text.TextFiles;
 
-import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -16,7 +15,6 @@ import org.yaml.snakeyaml.events.SequenceStartEvent;
 import org.yaml.snakeyaml.parser.Parser;
 import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.ReaderException;
-import org.yaml.snakeyaml.reader.StreamReader;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -73,10 +71,7 @@ public final class YamlTrees {
     private record Built(JsonNode value, int nodes, long characters) {}
 
     private YamlTrees(String text) {
-        LoaderOptions options = new LoaderOptions();
-        // The body's size was limited where it was received.
-        options.setCodePointLimit(Integer.MAX_VALUE);
-        parser = new ParserImpl(new StreamReader(text), options);
+        parser = new ParserImpl(new YamlScanner(text));
     }
 
     /**
