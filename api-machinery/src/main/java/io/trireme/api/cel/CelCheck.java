@@ -126,6 +126,34 @@ public final class CelCheck {
         return all.isEmpty() ? check.defaults.errors() : List.copyOf(all);
     }
 
+    /**
+     * Finds the rules that are never evaluated, here as in Kubernetes: those within a field without
+     * a type, or within a list or map of such values.
+     *
+     * @return the path of each highest such field that has rules inside
+     */
+    public static List<String> unevaluated(JsonNode openApi, String path) {
+        var paths = new ArrayList<String>();
+        if (RuleNode.anyIn(openApi)) {
+            collectUnevaluated(SchemaNode.ofObject(openApi), path, paths);
+        }
+        return paths;
+    }
+
+    private static void collectUnevaluated(SchemaNode schema, String path, List<String> paths) {
+        if (schema.type().isEmpty()) {
+            if (RuleNode.anyIn(schema.declaration())) {
+                paths.add(path);
+            }
+            return;
+        }
+        schema.properties()
+                .forEach((name, inside) ->
+                        collectUnevaluated(inside, path + ".properties[" + name + "]", paths));
+        String step = schema.kind() == SchemaNode.Kind.LIST ? ".items" : ".additionalProperties";
+        schema.elements().ifPresent(inside -> collectUnevaluated(inside, path + step, paths));
+    }
+
     private Found visit(JsonNode schema, Place known) {
         var found = new Found(new ArrayList<>(), new ArrayList<>());
         if (known.node.isEmpty() && !RuleNode.anyIn(schema)) {

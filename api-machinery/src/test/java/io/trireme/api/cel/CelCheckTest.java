@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.trireme.api.status.FieldError;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import tools.jackson.databind.json.JsonMapper;
 
 import java.util.List;
+import java.util.Optional;
 
 class CelCheckTest {
     /** The field's name is an argument that has no type. */
@@ -67,5 +70,33 @@ class CelCheckTest {
         assertEquals(
                 List.of("s.properties[v].items.x-kubernetes-validations[0].rule"),
                 wrongFields(field.formatted("")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    false | {"v": {"properties": {"n": RULED}}} | {"n": 0}
+                    false | {"v": {"type": "array", "items": {"properties": {"n": RULED}}}} | [{"n": 0}]
+                    true | {"v": {"type": "object", "properties": {"n": RULED, "free": {}}}} | {"n": 0}
+                    true | {"v": {"type": "object", "additionalProperties": RULED}} | {"n": 0}
+                    """)
+    void ruleIsEitherEnforcedOrNamedAsUnevaluated(
+            boolean enforced, String properties, String value) {
+        String ruled =
+                "{\"type\": \"integer\", \"x-kubernetes-validations\": [{\"rule\": \"self > 0\"}]}";
+        var json = JsonMapper.shared();
+        var schema = json.createObjectNode().put("type", "object");
+        schema.set("properties", json.readTree(properties.replace("RULED", ruled)));
+        var object = json.createObjectNode().set("v", json.readTree(value));
+
+        assertEquals(List.of(), CelCheck.declared(schema, "s"));
+        assertEquals(
+                enforced ? 1 : 0,
+                CelRules.compile(schema).check(object, Optional.empty()).errors().size());
+        assertEquals(
+                enforced ? List.of() : List.of("s.properties[v]"),
+                CelCheck.unevaluated(schema, "s"));
     }
 }

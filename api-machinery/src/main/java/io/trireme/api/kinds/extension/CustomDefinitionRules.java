@@ -11,6 +11,7 @@ import io.trireme.api.text.GoText;
 
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -83,16 +84,28 @@ public final class CustomDefinitionRules {
         }
     }
 
-    /** An update is warned only of the formats that it adds. */
+    /** An update is warned only of what it adds. */
     private static void warn(ObjectNode object, Optional<ObjectNode> before, Warnings warnings) {
-        var known =
-                new HashSet<>(
-                        before.map(CustomDefinitionRules::unrecognizedFormats).orElse(List.of()));
-        for (String format : unrecognizedFormats(object)) {
-            if (!known.contains(format)) {
-                warnings.add("unrecognized format " + GoText.quoted(format));
+        var known = new HashSet<>(before.map(CustomDefinitionRules::warnings).orElse(List.of()));
+        warnings(object).stream().filter(text -> !known.contains(text)).forEach(warnings::add);
+    }
+
+    private static List<String> warnings(ObjectNode definition) {
+        var texts = new ArrayList<String>();
+        unrecognizedFormats(definition)
+                .forEach(format -> texts.add("unrecognized format " + GoText.quoted(format)));
+        var versions = Fields.objects(definition, "spec", "versions");
+        for (int i = 0; i < versions.size(); i++) {
+            for (String field :
+                    CelCheck.unevaluated(
+                            Fields.at(versions.get(i), "schema", "openAPIV3Schema"),
+                            "spec.versions[" + i + "].schema.openAPIV3Schema")) {
+                texts.add(
+                        field
+                                + ": the x-kubernetes-validations inside are not enforced, because this field or its elements have no type");
             }
         }
+        return texts;
     }
 
     private static List<String> unrecognizedFormats(ObjectNode definition) {
