@@ -23,9 +23,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -292,5 +294,30 @@ class ServerSideApplyTest {
                         ServerSideApply.apply(Optional.of(first), bare, CONFIG_MAP, options);
 
         assertEquals(bare, Owners.strip(outcome.object()));
+    }
+
+    /** Drivers of shared devices apply to one list, whose key shareID is optional. */
+    @Test
+    void elementWithoutAnOptionalKeyDiffersFromOneWithIt() {
+        var schema = SchemaCatalog.builtIn().require("io.k8s.api.resource.v1.ResourceClaim");
+        String whole = "{'driver':'d','pool':'p','device':'a'}";
+        String share = "{'driver':'d','pool':'p','device':'a','shareID':'s'}";
+        Optional<ObjectNode> live = Optional.empty();
+        var lists = new ArrayList<JsonNode>();
+        for (var step : List.of(List.of("m1", whole), List.of("m2", share), List.of("m1", ""))) {
+            var outcome =
+                    ServerSideApply.apply(
+                            live,
+                            read(
+                                    "{'apiVersion':'v1','kind':'ResourceClaim','metadata':{'name':'c'},'status':{'devices':[%s]}}"
+                                            .formatted(step.get(1))),
+                            schema,
+                            options(step.get(0), false, "t"));
+            live = Optional.of(assertInstanceOf(Applied.class, outcome).object());
+            lists.add(live.get().at("/status/devices"));
+        }
+
+        assertEquals(List.of(read(whole), read(share)), lists.get(1).valueStream().toList());
+        assertEquals(List.of(read(share)), lists.get(2).valueStream().toList());
     }
 }

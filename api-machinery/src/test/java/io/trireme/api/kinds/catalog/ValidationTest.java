@@ -1,12 +1,15 @@
 package io.trireme.api.kinds.catalog;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.GroupVersion;
 import io.trireme.api.kinds.KindRules;
 import io.trireme.api.status.FieldError;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -183,5 +186,29 @@ class ValidationTest {
                         "roleRef: Invalid value: {\"APIGroup\":\"rbac.authorization.k8s.io\","
                                 + "\"Kind\":\"Role\",\"Name\":\"s\"}: cannot change roleRef"),
                 texts(rules(after).validateUpdate(after, created(text))));
+    }
+
+    /** Kubernetes accepted leading zeros before 1.36, so an import may bring them. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'apiVersion': 'v1', 'kind': 'Service', 'spec': {'ports': [{'port': 1}], 'clusterIP': '10.0.0.011', 'clusterIPs': ['10.0.0.011']}",
+                "'apiVersion': 'v1', 'kind': 'Service', 'spec': {'ports': [{'port': 1}], 'externalIPs': ['192.0.2.012']}",
+                "'apiVersion': 'v1', 'kind': 'Service', 'spec': {'ports': [{'port': 1}], 'type': 'LoadBalancer', 'loadBalancerSourceRanges': ['192.0.02.0/24']}",
+                "'apiVersion': 'v1', 'kind': 'Endpoints', 'subsets': [{'addresses': [{'ip': '192.0.2.011'}], 'ports': [{'port': 1}]}]",
+                "'apiVersion': 'discovery.k8s.io/v1', 'kind': 'EndpointSlice', 'addressType': 'IPv4', 'endpoints': [{'addresses': ['192.0.2.011']}]",
+                "'apiVersion': 'networking.k8s.io/v1', 'kind': 'NetworkPolicy', 'spec': {'podSelector': {}, 'egress': [{'to': [{'ipBlock': {'cidr': '10.0.012.0/24', 'except': ['10.0.012.0/25']}}]}]}"
+            })
+    void storedAddressWithLeadingZerosDoesNotBlockAnUpdate(String fields) {
+        String json =
+                "{'metadata': {'name': 'a', 'namespace': 'n', 'resourceVersion': '1'}, "
+                        + fields
+                        + "}";
+        assertTrue(wrong(json).toString().contains("leading 0s"), () -> wrong(json).toString());
+        var stored = created(json);
+        var labelled = stored.deepCopy();
+        labelled.withObject("/metadata/labels").put("a", "b");
+
+        assertEquals(List.of(), texts(rules(stored).validateUpdate(labelled, stored)));
     }
 }
