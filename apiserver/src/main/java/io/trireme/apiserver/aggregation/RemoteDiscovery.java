@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -45,12 +46,14 @@ public final class RemoteDiscovery implements AutoCloseable {
     private final RemoteCalls calls;
     private final Semaphore wake = new Semaphore(0);
     private final Thread thread;
-    private volatile List<RemoteVersion> versions = List.of();
     private volatile Map<String, String> openApi = Map.of();
     private volatile List<ObjectNode> openApiV2 = List.of();
 
-    // The thread's own.
-    private final Map<String, Told> told = new TreeMap<>();
+    /** By name. Only the thread writes. */
+    private final Map<String, Told> told = new ConcurrentHashMap<>();
+
+    /** Guarded by this. */
+    private List<RemoteVersion> versions = List.of();
 
     /**
      * @param openApi where its OpenAPI document is; empty if it has none
@@ -73,8 +76,27 @@ public final class RemoteDiscovery implements AutoCloseable {
         return discovery;
     }
 
-    /** As far as it is known; the same list for as long as nothing changes. */
-    public List<RemoteVersion> versions() {
+    /**
+     * Lists each registered API at once, as stale until it has told what it serves: a client must
+     * not take it for absent while the thread waits for another. The list stays the same object for
+     * as long as nothing changes.
+     */
+    public synchronized List<RemoteVersion> versions() {
+        var list =
+                apis.all().stream()
+                        .map(api -> {
+                            var known = Optional.ofNullable(told.get(api.name()));
+                            return new RemoteVersion(
+                                    api.version(),
+                                    api.groupPriority(),
+                                    api.versionPriority(),
+                                    known.map(Told::resources),
+                                    api.available() && known.map(Told::fresh).orElse(false));
+                        })
+                        .toList();
+        if (!list.equals(versions)) {
+            versions = list;
+        }
         return versions;
     }
 
@@ -125,11 +147,9 @@ public final class RemoteDiscovery implements AutoCloseable {
         boolean allTold = true;
         var all = apis.all();
         told.keySet().retainAll(all.stream().map(RemoteApi::name).toList());
-        // What is registered shows at once, what it serves when it has told.
-        publish(all);
+        publishOpenApi(all);
         for (var api : all) {
             allTold &= refreshResources(api) || !api.available();
-            publish(all);
         }
         // Last, because these are large, and clients use an API as soon as it is available.
         for (var api : all) {
@@ -138,7 +158,7 @@ public final class RemoteDiscovery implements AutoCloseable {
                 told.put(api.name(), withOpenApi(api, known));
             }
         }
-        publish(all);
+        publishOpenApi(all);
         return allTold;
     }
 
@@ -163,22 +183,7 @@ public final class RemoteDiscovery implements AutoCloseable {
         return new Told(before.resources(), before.openApi(), before.openApiV2(), false);
     }
 
-    private void publish(List<RemoteApi> all) {
-        var list =
-                all.stream()
-                        .map(api -> {
-                            var known = Optional.ofNullable(told.get(api.name()));
-                            return new RemoteVersion(
-                                    api.version(),
-                                    api.groupPriority(),
-                                    api.versionPriority(),
-                                    known.map(Told::resources),
-                                    api.available() && known.map(Told::fresh).orElse(false));
-                        })
-                        .toList();
-        if (!list.equals(versions)) {
-            versions = list;
-        }
+    private void publishOpenApi(List<RemoteApi> all) {
         var documents = new TreeMap<String, String>();
         for (var api : all) {
             var known = told.get(api.name());

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.apiserver.upstream.ClientIdentity;
+import io.trireme.serving.http.TestPki;
 import io.trireme.store.memory.InMemoryStore;
 
 import org.awaitility.Awaitility;
@@ -367,5 +368,30 @@ final class AggregationTest {
                 "the backend attempted to redirect this request, which is not permitted",
                 answer.body());
         assertEquals(Optional.empty(), answer.headers().first("Location"));
+    }
+
+    @Test
+    void newApiIsListedAsStaleWhileAnotherServerIsSlow() throws Exception {
+        remote.openApiReady = new CompletableFuture<>();
+        try {
+            register();
+            await(() -> remote.asked.stream().anyMatch(one -> one.target().startsWith("/openapi")));
+
+            register("new.example.com", new TestPki("CN=other-ca").caBundle());
+            assertEquals(200, registry.get(API_SERVICES).status());
+
+            var groups = registry.call("GET", "/apis", HttpHeaders.of("Accept", AGGREGATED), "");
+            assertEquals(
+                    List.of("Stale"),
+                    groups.json()
+                            .path("items")
+                            .valueStream()
+                            .filter(one ->
+                                    one.at("/metadata/name").asString().equals("new.example.com"))
+                            .map(one -> one.at("/versions/0/freshness").asString())
+                            .toList());
+        } finally {
+            remote.openApiReady.complete(true);
+        }
     }
 }
