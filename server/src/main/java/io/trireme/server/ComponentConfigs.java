@@ -74,7 +74,6 @@ final class ComponentConfigs {
                         new RegistryConfig.Identity(
                                 config.name(), HostName.find(), advertise.toString()))
                 .withAllowPrivileged(config.allowPrivileged())
-                .withAuthorization(AuthorizationFile.read(config.authorizationConfig()))
                 .withFeatures(config.features())
                 .withAdmission(AdmissionWiring.read(config))
                 .withUpstream(

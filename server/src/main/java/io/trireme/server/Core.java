@@ -7,6 +7,7 @@ import io.trireme.api.kinds.catalog.BuiltInKinds;
 import io.trireme.api.schema.SchemaCatalog;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.User;
+import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.apiserver.metrics.SummingRegistry;
 import io.trireme.apiserver.registry.ResourceApi;
 import io.trireme.apiserver.registry.connect.KubeletClient;
@@ -57,6 +58,7 @@ record Core(
         ScheduledBackups backups,
         Archive archive,
         ResourceApi resources,
+        AuthorizationFile authorization,
         KubeletClient kubelets,
         MonitoringRoutes monitoring,
         ClusterMonitor monitor,
@@ -75,7 +77,14 @@ record Core(
         var certificates = features.add(CertificateRotation.open(config, clock));
         certificates.keys().follow(issuer.keys());
         features.addMetrics(certificates.metrics());
-        var registry = ComponentConfigs.registry(config, certificates).withTokens(issuer);
+        var reloads = new LabelledMetrics();
+        features.addMetrics(reloads);
+        var authorization =
+                features.closing(new AuthorizationFile(config.authorizationConfig(), reloads));
+        var registry =
+                ComponentConfigs.registry(config, certificates)
+                        .withTokens(issuer)
+                        .withAuthorization(authorization.initial());
         var controllers = ComponentConfigs.controllers(config, issuer, certificates.keys());
         var scheduler = BuiltInScheduler.of(config.scheduler());
         scheduler.metrics().ifPresent(features::addMetrics);
@@ -142,6 +151,7 @@ record Core(
                 backups,
                 archive,
                 resources,
+                authorization,
                 kubelets,
                 monitoring,
                 monitor,

@@ -261,6 +261,7 @@ public final class Server implements AutoCloseable {
         core.certificates().onChange(config.apiCertificate(), api::reloadTls);
         // Stop the reloads before the API server closes.
         features.closing(core.certificates()).start();
+        core.authorization().follow(resources::authorizeBy);
         core.settings().start(fault);
         monitor.start(api::failingChecks);
         virtualIp.holdWhile(api::ready, () -> store.health().shouldYield());

@@ -128,6 +128,8 @@ final class SettingsWiring implements Feature, SettingsTarget {
         return switch (key) {
             case "token-file", "audit-policy-file", "backup-retention", CertificateNames.KEY ->
                     true;
+            case "authorization-config" ->
+                    core.authorization().canSwitchTo(next.authorizationConfig());
             case "authentication-config" -> {
                 var file = next.authentication().configFile();
                 yield file.isPresent()
@@ -151,6 +153,8 @@ final class SettingsWiring implements Feature, SettingsTarget {
                     core.api().join().reloadTokenFile(ComponentConfigs.apiServer(next));
             case "audit-policy-file" ->
                     core.api().join().reloadAuditPolicy(ComponentConfigs.apiServer(next));
+            case "authorization-config" ->
+                    core.authorization().switchTo(next.authorizationConfig().orElseThrow());
             case "backup-retention" -> core.backups().retain(next.backups().retention());
             case "authentication-config" ->
                     core.api()

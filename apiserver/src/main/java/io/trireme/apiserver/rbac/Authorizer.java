@@ -22,7 +22,7 @@ public final class Authorizer {
 
     private final Supplier<RbacPolicy> policy;
     private final BooleanSupplier loaded;
-    private final List<Link> links;
+    private volatile List<Link> links;
 
     /** One authorizer of the chain. Any thread may call it. */
     @FunctionalInterface
@@ -42,28 +42,31 @@ public final class Authorizer {
      *     403, which a client would not retry
      */
     public Authorizer(RbacIndex index, BooleanSupplier loaded) {
-        this(index::policy, loaded, List::of);
+        this(index::policy, loaded);
     }
 
-    private Authorizer(
-            Supplier<RbacPolicy> policy, BooleanSupplier loaded, Function<Link, List<Link>> chain) {
+    private Authorizer(Supplier<RbacPolicy> policy, BooleanSupplier loaded) {
         this.policy = policy;
         this.loaded = loaded;
-        this.links = List.copyOf(chain.apply(request -> policy.get().decide(request)));
+        this.links = List.of(rbac());
     }
 
     /** Creates an authorizer for a fixed snapshot of the policy. */
     public static Authorizer of(RbacPolicy policy) {
-        return new Authorizer(() -> policy, () -> true, List::of);
+        return new Authorizer(() -> policy, () -> true);
     }
 
     /**
-     * Returns an authorizer with another chain.
+     * Replaces the chain. A decision in progress ends with the old one.
      *
      * @param chain takes the RBAC link and returns all links in order
      */
-    public Authorizer withChain(Function<Link, List<Link>> chain) {
-        return new Authorizer(policy, loaded, chain);
+    public void useChain(Function<Link, List<Link>> chain) {
+        links = List.copyOf(chain.apply(rbac()));
+    }
+
+    private Link rbac() {
+        return request -> policy.get().decide(request);
     }
 
     /**

@@ -21,6 +21,7 @@ import io.trireme.apiserver.WarningHeader;
 import io.trireme.apiserver.aggregation.Aggregation;
 import io.trireme.apiserver.aggregation.RemoteAggregation;
 import io.trireme.apiserver.aggregation.RemoteCalls;
+import io.trireme.apiserver.authorization.AuthorizationConfig;
 import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.apiserver.rbac.Authorizer;
 import io.trireme.apiserver.rbac.RbacIndex;
@@ -70,6 +71,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -100,6 +102,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
     private final ObjectIndex index;
     private final RbacIndex rbac;
     private final Authorizer authorizer;
+    private final Consumer<AuthorizationConfig> chains;
     private final Optional<ServiceAccountTokens> tokens;
     private final DynamicAdmission reviewers;
     private final RemoteAggregation aggregation;
@@ -144,10 +147,9 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
         rbac = RbacIndex.open(reader);
         var listing = new Listing(store, feed, nanoTime);
         var graph = CachedNodeGraph.over(caches, listing);
-        var order = config.others().authorization();
-        authorizer =
-                new Authorizer(rbac, feed::loaded)
-                        .withChain(roles -> order.links(graph, roles, nanoTime));
+        authorizer = new Authorizer(rbac, feed::loaded);
+        chains = order -> authorizer.useChain(roles -> order.links(graph, roles, nanoTime));
+        chains.accept(config.others().authorization());
         var upstream = new Upstream(config.others().upstream(), metrics);
         var services = new ServiceEndpoints(reader, random);
         var webhookCalls = new WebhookCalls(upstream, services);
@@ -435,6 +437,11 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
     /** The chain of authorizers, which decides by this server's caches. */
     public Authorizer authorizer() {
         return authorizer;
+    }
+
+    /** Replaces the authorizers. The webhooks' cached responses are dropped. */
+    public void authorizeBy(AuthorizationConfig order) {
+        chains.accept(order);
     }
 
     /** Whom service account tokens prove; empty if this cluster signs none. */

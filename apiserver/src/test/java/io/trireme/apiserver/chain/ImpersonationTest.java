@@ -91,9 +91,8 @@ final class ImpersonationTest {
         var granted = List.of(grants.split(", ", -1));
         Authorizer.Link link =
                 check -> new Decision(granted.contains(check.verb() + " " + check.resource()), "");
-        var authorizer =
-                Authorizer.of(new RbacPolicy(List.of(), List.of(), List.of(), List.of()))
-                        .withChain(_ -> List.of(link));
+        var authorizer = Authorizer.of(new RbacPolicy(List.of(), List.of(), List.of(), List.of()));
+        authorizer.useChain(_ -> List.of(link));
         return new Impersonation(authorizer).resolve(request, RequestInfo.of(request), CALLER);
     }
 }

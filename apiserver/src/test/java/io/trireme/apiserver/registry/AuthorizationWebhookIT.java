@@ -227,4 +227,18 @@ final class AuthorizationWebhookIT {
 
         assertTrue(error.getMessage().contains(message), error.getMessage());
     }
+
+    @Test
+    void replacedChainDecidesTheNextRequestWithoutTheOldResponses() throws InterruptedException {
+        open("", "");
+        assertEquals(200, asAlice(SECRETS).status());
+        response = "{\"status\":{\"denied\":true}}";
+
+        server.api.authorizeBy(config("", ""));
+        assertEquals(403, asAlice(SECRETS).status());
+        assertEquals(403, asAlice(CONFIG_MAPS).status());
+
+        server.api.authorizeBy(AuthorizationConfig.DEFAULT);
+        assertEquals(200, asAlice(CONFIG_MAPS).status());
+    }
 }
