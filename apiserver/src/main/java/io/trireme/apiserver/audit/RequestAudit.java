@@ -7,6 +7,7 @@ import io.trireme.apiserver.BodyFormats;
 import io.trireme.apiserver.BodySink;
 import io.trireme.apiserver.BodyWriter;
 import io.trireme.apiserver.RequestInfo;
+import io.trireme.apiserver.TokenRemarks;
 import io.trireme.apiserver.User;
 
 import java.io.IOException;
@@ -36,6 +37,7 @@ public final class RequestAudit {
     private AuditEvent.Request audited;
 
     private AuditAnnotations annotations = AuditAnnotations.DISCARDED;
+    private final TokenRemarks token = new TokenRemarks();
     private boolean authenticated;
     private Optional<ImpersonatedUser> impersonated = Optional.empty();
     private boolean authorized;
@@ -51,6 +53,11 @@ public final class RequestAudit {
         this.info = info;
         this.clock = clock;
         this.received = clock.instant();
+    }
+
+    /** The remarks for authentication to add to. The events get their annotations. */
+    public TokenRemarks token() {
+        return token;
     }
 
     /** Evaluates the policy for the caller, whom impersonation does not hide. */
@@ -116,6 +123,7 @@ public final class RequestAudit {
             return;
         }
         annotations = new AuditAnnotations();
+        token.annotations().forEach(annotations::put);
         if (detail.level().includes(AuditLevel.REQUEST)) {
             annotations.includeBodies();
         }

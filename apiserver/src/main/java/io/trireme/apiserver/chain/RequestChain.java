@@ -8,8 +8,10 @@ import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.RequestInfo;
+import io.trireme.apiserver.TimeLeft;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.WaitingTime;
+import io.trireme.apiserver.WarningHeader;
 import io.trireme.apiserver.audit.Auditor;
 import io.trireme.apiserver.audit.ImpersonatedUser;
 import io.trireme.apiserver.audit.RequestAudit;
@@ -178,7 +180,11 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
                     audit.responding(
                             waits.collect(
                                     () -> answer(named(request, id), info, identity, held, audit)));
-            var reply = withId(answer, id, held.flowHeaders);
+            var reply =
+                    withId(
+                            WarningHeader.addTo(answer, audit.token().warnings()),
+                            id,
+                            held.flowHeaders);
             code = reply.status();
             if (held.terminated) {
                 metrics.terminated(request, info, served, code);
@@ -240,7 +246,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
             RequestAudit audit) {
         var deadline = endless(info) ? deadlines.none() : deadlines.guard();
         try (deadline) {
-            var caller = identity.of(request);
+            var caller = audit.token().collect(() -> identity.of(request));
             audit.authenticated(caller);
             if (info.longRunning()) {
                 held.client.ifPresent(client ->
@@ -248,8 +254,12 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
                                 .ifPresent(credential -> nodeStreams.add(client, credential)));
             }
             findTimeout(request, info).ifPresent(deadline::shorten);
-            return audit.annotations()
-                    .collect(() -> authorizeAndHandle(request, info, caller, held, audit));
+            return ScopedValue.where(TimeLeft.CURRENT, deadline)
+                    .call(() ->
+                            audit.annotations()
+                                    .collect(() ->
+                                            authorizeAndHandle(
+                                                    request, info, caller, held, audit)));
         } catch (RuntimeException | InterruptedException e) {
             var reply = failures.of(e, request);
             boolean late = deadline.hasExpired();

@@ -1,5 +1,7 @@
 package io.trireme.apiserver.chain;
 
+import io.trireme.apiserver.TimeLeft;
+
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -64,7 +66,7 @@ final class RequestDeadlines implements AutoCloseable {
     }
 
     /** After close the thread is not interrupted any more, and not left interrupted by this. */
-    final class Guard implements AutoCloseable {
+    final class Guard implements AutoCloseable, TimeLeft {
         private final Thread thread;
         private final int begunAtLook;
         private volatile long looksAllowed = looksMax;
@@ -79,6 +81,15 @@ final class RequestDeadlines implements AutoCloseable {
         /** Applies the client's own limit, if it is below the server's. */
         void shorten(Duration limit) {
             looksAllowed = Math.min(looksMax, looksWithin(limit));
+        }
+
+        @Override
+        public Duration cap(Duration limit) {
+            if (!running.contains(this)) {
+                return limit;
+            }
+            var left = Duration.ofSeconds(Math.max(1, looksAllowed - (looks.get() - begunAtLook)));
+            return left.compareTo(limit) < 0 ? left : limit;
         }
 
         synchronized boolean hasExpired() {

@@ -6,6 +6,7 @@ import io.trireme.api.codec.Json;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.text.GoText;
 import io.trireme.api.text.Sha256;
+import io.trireme.apiserver.TokenRemarks;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.tokens.TokenClaims.Reference;
 import io.trireme.serving.ClientLimits;
@@ -133,6 +134,15 @@ public final class ServiceAccountTokens {
         if (claims.times().from().filter(start -> now.plus(LEEWAY).isBefore(start)).isPresent()) {
             return new TokenVerdict.Refused("service account token is not valid yet");
         }
+        claims.warnAfter()
+                .filter(now::isAfter)
+                .ifPresent(due ->
+                        TokenRemarks.annotate(
+                                "stale-token",
+                                "subject: %s, seconds after warning threshold: %s"
+                                        .formatted(
+                                                claims.subject(),
+                                                Duration.between(due, now).toSeconds())));
         return account(claims)
                 .or(() -> bound(SECRETS, "secret", claims.namespace(), claims.secret()))
                 .or(() -> bound(PODS, "pod", claims.namespace(), claims.pod()))

@@ -8,6 +8,7 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.QueryParameters;
+import io.trireme.apiserver.TimeLeft;
 import io.trireme.serving.client.UpstreamException;
 import io.trireme.serving.client.UpstreamException.Reason;
 
@@ -41,13 +42,15 @@ public final class WebhookCalls {
     /**
      * Sends a body and waits for that of the answer.
      *
-     * @param limit for all of it, in whole seconds; the webhook is told
+     * @param limit for all of it, in whole seconds. The webhook is told this, or what is left of
+     *     the request. The call itself keeps the limit: if it failed earlier, a client's short
+     *     timeout would skip a webhook that may fail
      * @throws WebhookException it could not be reached, took too long or answered with an error; in
      *     the words of Go's client
      */
     public byte[] post(WebhookAddress address, byte[] body, Duration limit)
             throws WebhookException, InterruptedException {
-        String query = "timeout=" + limit.toSeconds() + "s";
+        String query = "timeout=" + TimeLeft.current().cap(limit).toSeconds() + "s";
         long deadline = System.nanoTime() + limit.toNanos();
         try (var reply = send(address, query, body, limit)) {
             var left = Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));

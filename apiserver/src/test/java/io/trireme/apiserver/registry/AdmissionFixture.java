@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.Json;
+import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.audit.AuditConfig;
 import io.trireme.apiserver.audit.Auditor;
 import io.trireme.apiserver.metrics.LabelledMetrics;
@@ -102,7 +103,7 @@ final class AdmissionFixture implements AutoCloseable {
         var config = new AuditConfig(Optional.of(policy), Optional.of(log), Optional.empty());
         try (var auditor = Auditor.open(config, new LabelledMetrics(), InstantSource.system())) {
             auditor.start();
-            var created = registry.postAudited(auditor, target, json(body));
+            var created = registry.postAudited(auditor, target, HttpHeaders.EMPTY, json(body));
             assertEquals(201, created.status(), created::body);
         }
         var found = new TreeMap<String, String>();

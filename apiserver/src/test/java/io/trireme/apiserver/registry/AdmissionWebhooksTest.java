@@ -305,4 +305,17 @@ final class AdmissionWebhooksTest {
         }
         assertEquals(404, registry.get(MAPS + "/late").status());
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {MUTATING, VALIDATING})
+    void webhookIsToldNoMoreTimeThanTheRequestHasLeft(String sort) throws Exception {
+        register(sort, "configmaps", ", \"timeoutSeconds\": 30");
+
+        var answer =
+                registry.call("POST", MAPS + "?timeout=29s", "{\"metadata\": {\"name\": \"a\"}}");
+
+        assertEquals(201, answer.status(), answer.body());
+        String query = webhook.queries.getLast();
+        assertTrue(query.matches("timeout=([12][0-9]|[1-9])s"), query);
+    }
 }

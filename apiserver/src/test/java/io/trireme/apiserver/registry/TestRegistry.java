@@ -335,14 +335,13 @@ public final class TestRegistry implements AutoCloseable {
         return call(method, target, HttpHeaders.EMPTY, body);
     }
 
-    /** A POST by the administrator, through a request chain that reports to the auditor. */
-    Answer postAudited(Auditor auditor, String target, String body)
+    /** A POST through a request chain that reports to the auditor. */
+    Answer postAudited(Auditor auditor, String target, HttpHeaders headers, String body)
             throws IOException, InterruptedException {
         var reply = new ApiReply[1];
         try (var audited = chain(auditor)) {
             audited.handle(
-                    request("POST", target, identified(HttpHeaders.EMPTY), body),
-                    made -> reply[0] = made);
+                    request("POST", target, identified(headers), body), made -> reply[0] = made);
         }
         return whole(reply[0]);
     }

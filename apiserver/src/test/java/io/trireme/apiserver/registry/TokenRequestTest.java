@@ -7,6 +7,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.trireme.api.codec.Json;
 import io.trireme.apiserver.HttpHeaders;
+import io.trireme.apiserver.audit.AuditConfig;
+import io.trireme.apiserver.audit.Auditor;
+import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.apiserver.registry.TestRegistry.Answer;
 import io.trireme.apiserver.tokens.TokenClaims.Reference;
 
@@ -14,12 +17,21 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import tools.jackson.databind.JsonNode;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /** Tokens that the cluster itself knows, made and used over one store with two servers. */
 final class TokenRequestTest {
@@ -165,8 +177,8 @@ final class TokenRequestTest {
         assertTrue(one.get("/").body().contains("\"/openid/v1/jwks\""));
     }
 
-    @Test
-    void useOfATokenInASecretIsNotedThereByDay() throws Exception {
+    /** Stores a token of the account in the Secret a-token. */
+    private String tokenInSecret(String labels) throws InterruptedException {
         var account = one.get(ACCOUNTS + "/a").json().path("metadata");
         String token =
                 TestRegistry.issuer()
@@ -176,20 +188,101 @@ final class TokenRequestTest {
                                 "a-token");
         String secret =
                 """
-                {"metadata":{"name":"a-token","annotations":{"kubernetes.io/service-account.name":"a"}},
+                {"metadata":{"name":"a-token","labels":{%s},
+                "annotations":{"kubernetes.io/service-account.name":"a"}},
                 "type":"kubernetes.io/service-account-token","data":{"token":"%s"}}\
                 """
-                        .formatted(Base64.getEncoder().encodeToString(token.getBytes(US_ASCII)));
-        String secrets = "/api/v1/namespaces/default/secrets";
-        assertEquals(201, one.call("POST", secrets, secret).status());
+                        .formatted(
+                                labels,
+                                Base64.getEncoder().encodeToString(token.getBytes(US_ASCII)));
+        assertEquals(201, one.call("POST", SECRETS, secret).status());
+        return token;
+    }
 
-        assertEquals(201, use(one, token).status());
+    /** The annotations of authentication in the audit event of a request with a token. */
+    private Map<String, String> audited(String token, Path folder) throws Exception {
+        var policy =
+                Files.writeString(
+                        folder.resolve("policy.yaml"),
+                        "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: Metadata}]}");
+        var log = new AuditConfig.Log(folder.resolve("audit.log"), 0, 0, Duration.ZERO, false, 0);
+        var config = new AuditConfig(Optional.of(policy), Optional.of(log), Optional.empty());
+        var found = new TreeMap<String, String>();
+        try (var auditor = Auditor.open(config, new LabelledMetrics(), InstantSource.system())) {
+            auditor.start();
+            var _ =
+                    one.postAudited(
+                            auditor,
+                            REVIEWS,
+                            HttpHeaders.of("Authorization", "Bearer " + token),
+                            "{}");
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() ->
+                            Files.exists(folder.resolve("audit.log"))
+                                    && Files.readString(folder.resolve("audit.log"))
+                                            .contains("responseStatus"));
+        }
+        Json.parse(Files.readAllLines(folder.resolve("audit.log")).getLast().getBytes(US_ASCII))
+                .path("annotations")
+                .forEachEntry((key, value) -> {
+                    if (key.startsWith("authentication.k8s.io/")) {
+                        found.put(key.substring(key.indexOf('/') + 1), value.asString());
+                    }
+                });
+        return found;
+    }
 
-        assertTrue(one.api.roundNow(Duration.ofSeconds(10)));
+    @ParameterizedTest
+    @CsvSource({"'', 201, manual-secret, a-token", "2025-01-01, 401, invalidated, a-token/default"})
+    void useOfATokenInASecretIsNotedThereByDayAndAudited(
+            String invalidSince, int status, String annotation, String value, @TempDir Path folder)
+            throws Exception {
+        String token =
+                tokenInSecret(
+                        "\"kubernetes.io/legacy-token-invalid-since\":\"" + invalidSince + '"');
+
+        var answer = use(one, token);
+
+        assertEquals(status, answer.status());
+        assertEquals(Optional.empty(), answer.headers().first("Warning"));
+        assertTrue(one.api.roundNow(Duration.ofMinutes(1)));
         assertEquals(
                 "2026-01-02",
-                one.get(secrets + "/a-token")
+                one.get(SECRETS + "/a-token")
                         .text("/metadata/labels/kubernetes.io~1legacy-token-last-used"));
+        assertEquals(
+                Map.of(
+                        "legacy-token",
+                        "system:serviceaccount:default:a",
+                        "legacy-token-" + annotation,
+                        value),
+                audited(token, folder));
+    }
+
+    @Test
+    void userOfAGeneratedTokenIsWarned(@TempDir Path folder) throws Exception {
+        String token = tokenInSecret("");
+        one.patch("merge", ACCOUNTS + "/a", "{\"secrets\":[{\"name\":\"a-token\"}]}");
+        one.catchUp();
+
+        String warning = use(one, token).headers().first("Warning").orElseThrow();
+
+        assertTrue(warning.contains("instead of auto-generated secret-based tokens"), warning);
+        assertEquals("a-token", audited(token, folder).get("legacy-token-autogenerated-secret"));
+    }
+
+    @Test
+    void tokenThatAPodHasNotReloadedIsAuditedAsStale(@TempDir Path folder) throws Exception {
+        String token = ask(forPod("")).text("/status/token");
+
+        one.stepWallClock(Duration.ofSeconds(3612));
+
+        assertEquals(
+                Map.of(
+                        "stale-token",
+                        "subject: system:serviceaccount:default:a, seconds after warning threshold: 5"),
+                audited(token, folder));
     }
 
     @Test

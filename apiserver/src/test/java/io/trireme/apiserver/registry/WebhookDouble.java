@@ -27,6 +27,8 @@ final class WebhookDouble implements AutoCloseable {
     /** What it was asked, in order. */
     final List<JsonNode> reviews = new CopyOnWriteArrayList<>();
 
+    final List<String> queries = new CopyOnWriteArrayList<>();
+
     private final UnaryOperator<ObjectNode> answers;
     private final HttpsServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -63,6 +65,7 @@ final class WebhookDouble implements AutoCloseable {
         try (exchange) {
             var review = (ObjectNode) Json.parse(exchange.getRequestBody().readAllBytes());
             reviews.add(review);
+            queries.add(exchange.getRequestURI().getQuery());
             byte[] body = Json.write(answers.apply(review.deepCopy()));
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);

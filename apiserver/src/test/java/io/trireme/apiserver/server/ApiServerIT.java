@@ -329,4 +329,28 @@ final class ApiServerIT {
         assertTrue(reply.body().contains("invalid timeout specified in the request URL"));
         assertEquals(200, get("/version?timeout=1m0.5s", "admin-token").statusCode());
     }
+
+    @Test
+    void replacedCertificateIsServedAndReplacedCasApplyToOpenConnections() throws Exception {
+        var next = new TestPki("CN=next-ca");
+        var served = next.server();
+        String admin = "CN=root,O=system:masters";
+        var pods = fixture.request("/api/v1/pods");
+        try (var old =
+                        fixture.client(
+                                Version.HTTP_2, fixture.pki.clientTls(fixture.pki.client(admin)));
+                var renewed = fixture.client(Version.HTTP_2, next.clientTls(next.client(admin)))) {
+            assertEquals(200, fixture.send(old, pods).statusCode());
+
+            fixture.server.reloadTls(
+                    List.of(served.certificate()), served.key(), List.of(next.certificate()));
+
+            assertEquals(401, fixture.send(old, pods).statusCode());
+            var reply = fixture.send(renewed, pods);
+            assertEquals(200, reply.statusCode());
+            assertEquals(
+                    served.certificate(),
+                    reply.sslSession().orElseThrow().getPeerCertificates()[0]);
+        }
+    }
 }

@@ -8,6 +8,7 @@ import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.text.GoText;
 import io.trireme.apiserver.Derived;
+import io.trireme.apiserver.TimeLeft;
 import io.trireme.apiserver.WaitingTime;
 import io.trireme.apiserver.registry.admission.AdmissionRequest;
 import io.trireme.apiserver.registry.admission.Reinvocation;
@@ -150,11 +151,12 @@ public final class AdmissionWebhooks implements Reviewer, AutoCloseable {
     @Override
     public void judge(AdmissionRequest request) throws InterruptedException {
         var tasks = new ArrayList<Callable<Result>>();
+        var deadline = ScopedValue.where(TimeLeft.CURRENT, TimeLeft.current());
         for (var webhook : validating.present()) {
             var write = seenBy(webhook, request);
             if (write.isPresent()) {
                 var audit = WebhookAudit.validating(webhook, tasks.size());
-                tasks.add(() -> validate(webhook, write.get(), audit));
+                tasks.add(() -> deadline.call(() -> validate(webhook, write.get(), audit)));
             }
         }
         if (tasks.isEmpty()) {
