@@ -50,6 +50,15 @@ final class ConfigIT {
     private static final String AUTHENTICATION =
             "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthenticationConfiguration\n";
 
+    private static final String AUTHORIZATION =
+            """
+            apiVersion: apiserver.config.k8s.io/v1
+            kind: AuthorizationConfiguration
+            authorizers:
+            - {type: Node, name: node}
+            - {type: RBAC, name: rbac}
+            """;
+
     @TempDir private Path directory;
     @AutoClose private TestCluster cluster;
     private List<String> names;
@@ -61,12 +70,13 @@ final class ConfigIT {
         // One path with another content on the last server, as after an edit on one machine.
         Path policy = directory.resolve("policy.yaml");
         Path authentication = Files.writeString(directory.resolve("authn.yaml"), AUTHENTICATION);
+        Path authorization = Files.writeString(directory.resolve("authz.yaml"), AUTHORIZATION);
         for (String name : names) {
             Files.writeString(policy, policy(name.equals(names.getLast()) ? "None" : "Metadata"));
             Files.writeString(
                     cluster.configurationFile(name),
-                    "audit-policy-file: %s\nauthentication-config: %s\n"
-                            .formatted(policy, authentication),
+                    "audit-policy-file: %s\nauthentication-config: %s\nauthorization-config: %s\n"
+                            .formatted(policy, authentication, authorization),
                     StandardOpenOption.APPEND);
             cluster.openFollowingSettings(name);
         }
@@ -78,9 +88,43 @@ final class ConfigIT {
         setsLive();
         switchesAuthentication();
         unsets();
+        reloadsAndSwitchesAuthorization(authorization);
         addsACertificateName();
         serverWithoutACopyTakesTheStores();
         startsWithoutAQuorum();
+    }
+
+    /** The webhook is never called: its condition is false, or fails and so denies. */
+    private void reloadsAndSwitchesAuthorization(Path file) throws Exception {
+        String webhook =
+                """
+                - type: Webhook
+                  name: policy
+                  webhook:
+                    timeout: 1s
+                    subjectAccessReviewVersion: v1
+                    matchConditionSubjectAccessReviewVersion: v1
+                    failurePolicy: Deny
+                    connectionInfo: {type: KubeConfigFile, kubeConfigFile: '%s'}
+                    matchConditions: [{expression: "request.user == 'eve' && int(request.user) > 0"}]
+                """
+                        .formatted(cluster.kubeconfig());
+        Files.writeString(file, AUTHORIZATION + webhook);
+        patiently().until(this::deniesEve);
+
+        Path other = Files.writeString(directory.resolve("other-authz.yaml"), AUTHORIZATION);
+        assertContains(
+                "without a restart",
+                cluster.run(0, "config", "set", "authorization-config=" + other, "--yes"));
+        patiently().until(() -> !deniesEve());
+    }
+
+    private boolean deniesEve() throws InterruptedException {
+        return cluster.create(
+                        "/apis/authorization.k8s.io/v1/subjectaccessreviews",
+                        "spec: {user: eve, resourceAttributes: {verb: get, resource: pods}}")
+                .at("/status/denied")
+                .asBoolean(false);
     }
 
     private void reportsDrift() {

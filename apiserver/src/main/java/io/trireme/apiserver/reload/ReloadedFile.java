@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * An optional configuration file that is applied again when it changes. Content that cannot be used
@@ -23,7 +23,10 @@ public final class ReloadedFile {
 
     private final String kind;
     private final LabelledMetrics.Counter reloads;
-    private final AtomicBoolean switched = new AtomicBoolean();
+
+    /** The file of the latest switch, until a poll takes it. */
+    private final AtomicReference<Path> next = new AtomicReference<>();
+
     private volatile Optional<Path> file;
 
     /** The file's content at the last read, valid or not; empty if it was unreadable. */
@@ -71,8 +74,7 @@ public final class ReloadedFile {
 
     /** The next poll applies this file even if its content is the same: it may name other files. */
     public void switchTo(Path other) {
-        file = Optional.of(other);
-        switched.set(true);
+        next.set(other);
     }
 
     /** Runs a round each second, until the thread is interrupted. */
@@ -98,7 +100,11 @@ public final class ReloadedFile {
     }
 
     private void poll(Target target, boolean always) throws InterruptedException {
-        boolean other = switched.getAndSet(false);
+        var switched = Optional.ofNullable(next.getAndSet(null));
+        boolean other = switched.isPresent();
+        if (other) {
+            file = switched;
+        }
         byte[] before = content;
         try {
             if (!Arrays.equals(before, read()) || other || always) {
