@@ -132,6 +132,18 @@ class DeploymentPlanTest {
     }
 
     @Test
+    void terminatingPodsOfAllSetsAreCounted() {
+        var test = DeploymentCase.of("2 image=2", "1:0/0 2:2/2");
+        test.sets().getFirst().getStatus().setTerminatingReplicas(2);
+        test.sets().getLast().getStatus().setTerminatingReplicas(1);
+
+        DeploymentStatus status = onlyAction(test.plan(), UpdateStatus.class).status();
+
+        assertEquals(3, status.getTerminatingReplicas());
+        assertEquals(2, status.getReplicas());
+    }
+
+    @Test
     void rolloutThatDoesNotMoveTimesOutAfterItsDeadline() {
         var moving = DeploymentCase.of("2 deadline=60", "1:2/0");
         assertEquals(Optional.of(Duration.ofSeconds(61)), moving.plan().lookAgain());

@@ -1,5 +1,6 @@
 package io.trireme.scheduler.core;
 
+import io.fabric8.kubernetes.api.model.NodeBuilder;
 import static io.trireme.scheduler.core.TestCore.node;
 import static io.trireme.scheduler.core.TestCore.pod;
 import static io.trireme.scheduler.core.TestCore.requests;
@@ -70,6 +71,23 @@ class SchedulerCoreTest {
 
         scheduler.nanos += Duration.ofMinutes(5).toNanos();
         assertEquals(NO_CPU, scheduler.next());
+    }
+
+    @Test
+    void nodeUpdateOfBothLabelsAndTaintsWakesAPod() throws InterruptedException {
+        scheduler.put(
+                new NodeBuilder(node("a", "z"))
+                        .withNewSpec()
+                        .addNewTaint("NoSchedule", "reserved", null, null)
+                        .endSpec()
+                        .build());
+        assertEquals(
+                "0/1 nodes are available: 1 node(s) had untolerated taint(s).",
+                scheduler.schedule(pod("p", "")));
+
+        scheduler.put(node("a", "other-zone"));
+
+        assertEquals("a", scheduler.next());
     }
 
     @Test
