@@ -1,6 +1,5 @@
 package io.trireme.scheduler.core;
 
-import io.fabric8.kubernetes.api.model.NodeBuilder;
 import static io.trireme.scheduler.core.TestCore.node;
 import static io.trireme.scheduler.core.TestCore.pod;
 import static io.trireme.scheduler.core.TestCore.requests;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.trireme.scheduler.framework.CycleState;

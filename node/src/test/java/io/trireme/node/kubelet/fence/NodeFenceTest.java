@@ -25,6 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -234,6 +236,7 @@ final class NodeFenceTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void revokedPodKeepsTheWatchdogRunningUntilItsVolumesAreUnstaged() throws Exception {
         volumes.held = true;
         openGuarded();
@@ -292,6 +295,7 @@ final class NodeFenceTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void agentThatCannotHandOverUnstagesBeforeItStops() throws Exception {
         openGuarded();
 
@@ -302,6 +306,7 @@ final class NodeFenceTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void diskThatAnUnfencedPodSharesEndsTheGuard() throws Exception {
         openGuarded();
 
@@ -328,6 +333,7 @@ final class NodeFenceTest {
 
     @ParameterizedTest
     @CsvSource({"DaemonSet,true", "StatefulSet,false"})
+    @Execution(ExecutionMode.CONCURRENT)
     void podThatNothingWouldCreateElsewhereHasNoGuard(String kind, boolean controller)
             throws Exception {
         openGuarded();

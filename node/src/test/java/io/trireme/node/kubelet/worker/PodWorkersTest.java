@@ -56,6 +56,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -304,6 +306,7 @@ final class PodWorkersTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void podOutsideTheNodesNewRangeGetsANewSandboxUnlessAnotherNetworkOwnsIt() throws Exception {
         Files.createFile(
                 Files.createDirectories(root.resolve("ipam/trireme")).resolve("10.244.0.5"));
@@ -455,6 +458,7 @@ final class PodWorkersTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void staticPodHasAMirrorThatFollowsItAndIsRecreated() throws Exception {
         writeManifest("web", "a");
         start();
@@ -480,6 +484,7 @@ final class PodWorkersTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void staticPodsNeedNoApiServerAndFollowChangesMadeWhileTheAgentWasDown() throws Exception {
         node.becomeUnreachable();
         writeManifest("kept", "a");
@@ -498,6 +503,7 @@ final class PodWorkersTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void staticPodOutlivesARestartWhileItsManifestIsUnreadable() throws Exception {
         writeManifest("fixed", "a");
         writeManifest("removed", "a");
@@ -755,6 +761,7 @@ final class PodWorkersTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void evictedPodStaysDownAcrossARestartWhileUnpreparingFails() throws Exception {
         runtime.sandboxesFail = true;
         start();
@@ -888,6 +895,7 @@ final class PodWorkersTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void staticPodPreemptsAPodOfAFullNode() throws IOException {
         start();
         create("web", "Burstable");
