@@ -7,12 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.util.concurrent.Uninterruptibles;
 
 import io.trireme.api.GroupResource;
+import io.trireme.api.definition.CustomDefinition;
 import io.trireme.apiserver.HttpHeaders;
+import io.trireme.apiserver.registry.cache.StorageKeys;
 import io.trireme.serving.http.TestPki;
+import io.trireme.store.Bytes;
+import io.trireme.store.Transaction;
 import io.trireme.store.memory.InMemoryStore;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+
+import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Duration;
 import java.util.List;
@@ -649,6 +655,49 @@ final class CustomResourcesTest {
                             .formatted(SPEC_SCHEMA));
 
             assertEquals(409, apply(registry, "second", "{\"limits\": {\"disk\": 1}}").status());
+        }
+    }
+
+    @Test
+    void discoveryOfAnotherServerGainsAndLosesTheGroup() throws Exception {
+        try (var one = TestRegistry.open();
+                var other = TestRegistry.over(one.store())) {
+            define(one);
+            other.catchUp();
+            assertTrue(other.get("/apis").body().contains("shop.example.com"));
+
+            assertEquals(
+                    200,
+                    one.call("DELETE", DEFINITIONS + "/widgets.shop.example.com", "").status());
+
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(2))
+                    .until(() -> !other.get("/apis").body().contains("shop.example.com"));
+        }
+    }
+
+    /** The API rejects such a schema, but an import brings those of apiextensions v1beta1. */
+    @Test
+    void importedDefinitionThatIsNotStructuralServesApply() throws Exception {
+        try (var registry = TestRegistry.open()) {
+            define(registry);
+            var legacy =
+                    (ObjectNode) registry.get(DEFINITIONS + "/widgets.shop.example.com").json();
+            legacy.withObject("/metadata").put("generation", 2).remove("resourceVersion");
+            legacy.withObject("/spec").put("preserveUnknownFields", true);
+            var version = (ObjectNode) legacy.at("/spec/versions/0");
+            version.remove("selectableFields");
+            version.putObject("schema")
+                    .withObject("/openAPIV3Schema/properties/list")
+                    .put("type", "array");
+            var key = StorageKeys.key(CustomDefinition.RESOURCE, "", "widgets.shop.example.com");
+            var _ = registry.store().commit(Transaction.put(key, Bytes.utf8(legacy.toString())));
+            registry.catchUp();
+
+            var created = apply(registry, "m1", "{\"any\": 1}");
+
+            assertEquals("{\"any\":1}", created.json().path("spec").toString(), created.body());
+            assertEquals(409, apply(registry, "m2", "{\"any\": 2}").status());
         }
     }
 }
