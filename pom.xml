@@ -62,7 +62,7 @@
     <test.compile.skip>${maven.test.skip}</test.compile.skip>
     <maven.test.skip>false</maven.test.skip>
     <!-- The tags of the tests that only .ci/nightly runs, or somebody who asks for them. -->
-    <excludedGroups>add-ons,arm64,ceph,chaos,image,kubeadm,on-request,overload,package,programs,recordings,systemd,upgrade</excludedGroups>
+    <excludedGroups>add-ons,arm64,ceph,chaos,image,kubeadm,on-request,operators,overload,package,programs,recordings,systemd,upgrade</excludedGroups>
   </properties>
 
   <!-- A dependency needs a reason, here. -->

@@ -39,7 +39,7 @@ jobs:
       fail-fast: false
       matrix:
         # `recordings` and `scenarios` report themselves as skipped, because the recordings are not in the repository.
-        step: [recordings, scenarios, simulation, fuzz, parsers, apply, controllers, programs, add-ons, chaos, overload, restarts, image, package, systemd, kubeadm, ceph, arm64, upgrade, power-cuts, random-faults, life, against]
+        step: [recordings, scenarios, simulation, fuzz, parsers, apply, controllers, programs, add-ons, operators, chaos, overload, restarts, image, package, systemd, kubeadm, ceph, arm64, upgrade, power-cuts, random-faults, life, against]
     steps:
       - uses: actions/checkout@v4
         with:

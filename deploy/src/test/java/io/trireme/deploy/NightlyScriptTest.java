@@ -63,6 +63,7 @@ final class NightlyScriptTest {
                         "controllers passed",
                         "programs passed",
                         "add-ons passed",
+                        "operators passed",
                         "chaos FAILED",
                         "overload FAILED",
                         "restarts passed",

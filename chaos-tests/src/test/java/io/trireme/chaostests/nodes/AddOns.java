@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 
 /** The set-up that the tests of real add-ons share. */
 final class AddOns {
@@ -18,7 +19,16 @@ final class AddOns {
 
     static void apply(TestNamespace namespace, String file)
             throws IOException, InterruptedException {
+        apply(namespace, file, Map.of());
+    }
+
+    /** Replaces {@code NAMESPACE} and each key of the values in the manifest. */
+    static void apply(TestNamespace namespace, String file, Map<String, String> values)
+            throws IOException, InterruptedException {
         String manifest = Files.readString(Path.of("src/test/resources/add-ons", file));
+        for (var value : values.entrySet()) {
+            manifest = manifest.replace(value.getKey(), value.getValue());
+        }
         namespace
                 .kubectl()
                 .runWithInput(
