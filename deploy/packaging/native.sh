@@ -51,6 +51,14 @@ trim_rocksdb() {
   "$jdk/bin/jar" --create --no-manifest --file "$jar" -C "$work/rocksdb" .
 }
 
+# trim_ratis JAR: leaves only the libraries for Linux on $architecture in it.
+trim_ratis() {
+  mkdir "$work/ratis"
+  (cd "$work/ratis" && "$jdk/bin/jar" --extract --file "$1")
+  find "$work/ratis/META-INF/native" -type f ! -name "*_$netty_cpu.so" -delete
+  "$jdk/bin/jar" --create --no-manifest --file "$1" -C "$work/ratis" .
+}
+
 # unpack_native_libraries TREE: into lib/native. Otherwise each start would unpack them into /tmp or the
 # data directory, which may be mounted noexec.
 unpack_native_libraries() {

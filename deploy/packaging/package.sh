@@ -60,6 +60,7 @@ lay_out() {
     install -m 644 "$jar" "$tree/lib/"
   done
   trim_rocksdb "$tree"/lib/rocksdbjni-*.jar
+  trim_ratis "$tree"/lib/ratis-thirdparty-*.jar
   unpack_native_libraries "$tree"
   linked=$(runtime)
   cp -a "$linked" "$tree/runtime"
