@@ -89,12 +89,12 @@ need_kubeadm_programs() {
   need_from_conda_forge coredns coredns
 }
 
-# need_from_conda_forge PROGRAM PACKAGE
+# need_from_conda_forge PROGRAM PACKAGE...
 need_from_conda_forge() {
   PATH=$PATH:$PWD/target/tools/$1/bin
   if command -v "$1" >/dev/null; then return 0; fi
   command -v micromamba >/dev/null || fail "$1 is missing; put it on the PATH, or install micromamba"
-  micromamba create -q -y -p "$PWD/target/tools/$1" -c conda-forge "$2"
+  micromamba create -q -y -p "$PWD/target/tools/$1" -c conda-forge "${@:2}"
 }
 
 # left_out REASON TEXT FIND_ARGUMENT...: names the test classes whose sources contain the text
@@ -227,6 +227,8 @@ run_quick_tests() {
 need_programs_of_groups() {
   need_test_programs
   [[ $groups != *add-ons* ]] || need_add_on_programs
+  # Debian's Prometheus has no Kubernetes discovery.
+  [[ $groups != *operators* ]] || need_from_conda_forge argocd argocd-cli redis-server prometheus
   [[ $groups != *kubeadm* ]] || need_kubeadm_programs
   [[ $groups != *systemd* ]] || [ "$(id -u)" != 0 ] || need_from_conda_forge traefik traefik
   [[ "${maven[*]} " != *'-Ddifferential.apiserver=kube-apiserver '* ]] ||
@@ -256,10 +258,11 @@ run_all_tests() {
   export TRIREME_NO_BUILD=1
   start_unit_lanes
   start_lane others integration "$(all_but 'raft-store|deploy|chaos-tests')"
-  start_lane servers integration deploy '!elections'
   wait
   if [ -e "$results/aot-caches.failed" ]; then tail -n 20 "$results/training.log" | cut -c -300 || true; fi
-  # These hold elections in real time, so each runs beside nothing.
+  # Real servers have timeouts and hold elections in real time, so each of these runs beside nothing.
+  start_lane servers integration deploy '!elections'
+  wait
   start_lane store integration raft-store
   wait
   start_lane elections integration deploy elections
