@@ -53,9 +53,12 @@
          The JVM would announce the file on standard output, which belongs to Surefire. -->
     <test.jit.args>-XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput "-XX:CompilerDirectivesFile=${maven.multiModuleProjectDirectory}/build/jit.json"</test.jit.args>
     <!-- The last: keys in memory need no 10,000 rounds of encryption; as in the script trireme. -->
-    <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -Dkeystore.pkcs12.keyPbeIterationCount=1 ${test.hang.args}</test.jvm.args>
+    <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -Dkeystore.pkcs12.keyPbeIterationCount=1 ${test.hang.args} ${test.extension.args}</test.jvm.args>
     <!-- A clean-up that hangs is interrupted, and every timeout prints all threads. -->
     <test.hang.args>-Djunit.jupiter.execution.timeout.aftereach.method.default=10m -Djunit.jupiter.execution.timeout.afterall.method.default=10m -Djunit.jupiter.execution.timeout.threaddump.enabled=true</test.hang.args>
+    <!-- DefaultTimeout applies to the tests of every module. -->
+    <test.extensions>${maven.multiModuleProjectDirectory}/common/target/test-classes</test.extensions>
+    <test.extension.args>-Djunit.jupiter.extensions.autodetection.enabled=true -Djunit.jupiter.extensions.autodetection.include=io.trireme.common.DefaultTimeout</test.extension.args>
     <format.skip>false</format.skip>
     <aot.skip>false</aot.skip>
     <!-- Unlike maven.test.skip, this keeps the test jars, without which other modules do not resolve. -->
@@ -243,6 +246,7 @@
               <logback.configurationFile>${maven.multiModuleProjectDirectory}/build/logback-test.xml</logback.configurationFile>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
+            <additionalClasspathElements>${test.extensions}</additionalClasspathElements>
           </configuration>
         </plugin>
         <plugin>
@@ -254,6 +258,7 @@
               <logback.configurationFile>${maven.multiModuleProjectDirectory}/build/logback-test.xml</logback.configurationFile>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
+            <additionalClasspathElements>${test.extensions}</additionalClasspathElements>
           </configuration>
           <executions>
             <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>

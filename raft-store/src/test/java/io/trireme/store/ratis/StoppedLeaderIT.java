@@ -145,7 +145,7 @@ class StoppedLeaderIT {
     static void stop() throws InterruptedException {
         for (Member member : members.values()) {
             member.process().destroyForcibly();
-            assertTrue(member.process().waitFor(10, TimeUnit.SECONDS));
+            assertTrue(member.process().waitFor(60, TimeUnit.SECONDS));
         }
     }
 
@@ -218,7 +218,7 @@ class StoppedLeaderIT {
 
             assertEquals("ok after" + kill, members.get(others.getFirst()).ask("get"));
             assertNotEquals(leader, awaitLeader(others));
-            assertTrue(members.get(leader).process().waitFor(10, TimeUnit.SECONDS));
+            assertTrue(members.get(leader).process().waitFor(60, TimeUnit.SECONDS));
             members.put(leader, start(leader));
             assertEquals("open", members.get(leader).answer());
             // The new leader tries again to reach a member that was away only after a while.

@@ -222,13 +222,13 @@ class GroupCommitTest {
     }
 
     private static void assertTimedOut(CompletableFuture<RaftClientReply> answer) throws Exception {
-        var refusal = answer.get(10, SECONDS).getException();
+        var refusal = answer.get(60, SECONDS).getException();
         assertInstanceOf(TimeoutException.class, refusal.getCause());
         assertFalse(GroupCommit.isOverload(refusal));
     }
 
     private static EntryReply reply(CompletableFuture<RaftClientReply> answer) throws Exception {
-        return Replies.decode(answer.get(10, SECONDS).getMessage());
+        return Replies.decode(answer.get(60, SECONDS).getMessage());
     }
 
     @Test

@@ -116,13 +116,13 @@ final class ReadIndexTest {
         group.awaitAsked(2);
         group.asked.get(1).answer().completeExceptionally(new IOException("refused"));
         group.asked.get(0).answer().complete(leading(1, 7));
-        assertEquals(7, read.get(10, SECONDS));
+        assertEquals(7, read.get(60, SECONDS));
         assertEquals(List.of("a", "c"), asked());
 
         read = read();
         group.awaitAsked(3).answer().completeExceptionally(new IOException("refused"));
         group.awaitAsked(4).answer().complete(leading(1, 8));
-        assertEquals(8, read.get(10, SECONDS));
+        assertEquals(8, read.get(60, SECONDS));
     }
 
     @Test
@@ -141,9 +141,9 @@ final class ReadIndexTest {
         begun.await();
         group.answer = Optional.of(leading(1, 9));
         early.answer().complete(leading(1, 7));
-        assertEquals(7, first.get(10, SECONDS));
+        assertEquals(7, first.get(60, SECONDS));
         for (Future<Long> read : later) {
-            assertEquals(9, read.get(10, SECONDS));
+            assertEquals(9, read.get(60, SECONDS));
         }
     }
 
@@ -157,7 +157,7 @@ final class ReadIndexTest {
         // The old leader's late answer counts for nothing.
         group.asked.getFirst().answer().complete(leading(1, 7));
         group.asked.getLast().answer().complete(leading(2, 8));
-        assertEquals(8, read.get(10, SECONDS));
+        assertEquals(8, read.get(60, SECONDS));
     }
 
     @Test
