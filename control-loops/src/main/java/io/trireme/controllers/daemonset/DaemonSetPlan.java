@@ -7,6 +7,7 @@ import io.trireme.controllers.daemonset.DaemonPods.Place;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * What brings a DaemonSet's pods to the nodes where they belong, whatever their template.
@@ -71,8 +72,11 @@ record DaemonSetPlan(List<String> create, List<Pod> delete, List<Pod> finished) 
 
         /** An old and a new pod may share a node until the new one can take over. */
         private void keepPair(List<Pod> running) {
-            List<Pod> fresh = running.stream().filter(state::upToDate).toList();
-            List<Pod> old = running.stream().filter(pod -> !state.upToDate(pod)).toList();
+            // An adopted pod's generation may match by chance, so a matching hash outranks it.
+            Predicate<Pod> isFresh =
+                    running.stream().anyMatch(state::hasHash) ? state::hasHash : state::upToDate;
+            List<Pod> fresh = running.stream().filter(isFresh).toList();
+            List<Pod> old = running.stream().filter(isFresh.negate()).toList();
             fresh.stream().skip(1).forEach(delete::add);
             old.stream().skip(1).forEach(delete::add);
             if (!fresh.isEmpty()

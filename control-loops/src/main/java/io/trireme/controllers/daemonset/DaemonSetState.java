@@ -132,6 +132,10 @@ final class DaemonSetState {
         return DaemonPods.upToDate(set, hash, pod);
     }
 
+    boolean hasHash(Pod pod) {
+        return DaemonPods.hash(pod).equals(hash);
+    }
+
     Duration minReady() {
         return Duration.ofSeconds(Counts.orZero(set.getSpec().getMinReadySeconds()));
     }

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.apps.DaemonSetBuilder;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A DaemonSet {@code agent} written in a line ({@code unavailable=50%}) and nodes with its pods in
@@ -80,6 +81,12 @@ final class DaemonSetCase {
                 case "unavailable" ->
                         strategy.getRollingUpdate().setMaxUnavailable(amount(pair[1]));
                 case "surge" -> strategy.getRollingUpdate().setMaxSurge(amount(pair[1]));
+                case "generation" ->
+                        set.getMetadata()
+                                .setAnnotations(
+                                        Map.of(
+                                                "deprecated.daemonset.template.generation",
+                                                pair[1]));
                 case "onDelete" -> strategy.setType("OnDelete");
                 case "minReady" -> set.getSpec().setMinReadySeconds(Integer.valueOf(pair[1]));
                 default -> throw new IllegalArgumentException(word);
