@@ -22,6 +22,11 @@ final class Explanations {
                 .anyMatch(one -> reservedInVain(one, kubernetes, trireme))) {
             return Optional.of("a claim got the volume that was reserved for it");
         }
+        // Either may be first when the volume becomes free.
+        if (kubernetes.all(Kind.VOLUME).stream()
+                .anyMatch(one -> wentToRival(one, kubernetes, trireme))) {
+            return Optional.of("two claims named one free volume");
+        }
         return kubernetes.all(Kind.STATEFUL_SET).stream()
                 .findFirst()
                 .flatMap(set -> findForStatefulSet(set, kubernetes, trireme));
@@ -31,6 +36,17 @@ final class Explanations {
         String claim = text(volume, "/spec/claimRef/name");
         return volumeOf(claim, trireme).equals(Fields.name(volume))
                 && !List.of("", Fields.name(volume)).contains(volumeOf(claim, kubernetes));
+    }
+
+    private static boolean wentToRival(JsonNode volume, State kubernetes, State trireme) {
+        String name = Fields.name(volume);
+        String winner = text(volume, "/spec/claimRef/name");
+        return volumeOf(winner, trireme).equals(name)
+                && trireme.all(Kind.VOLUME).stream()
+                        .filter(one -> Fields.name(one).equals(name))
+                        .map(one -> text(one, "/spec/claimRef/name"))
+                        .anyMatch(rival ->
+                                !rival.equals(winner) && volumeOf(rival, kubernetes).equals(name));
     }
 
     private static String volumeOf(String claim, State state) {
