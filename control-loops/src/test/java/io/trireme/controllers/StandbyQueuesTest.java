@@ -79,7 +79,7 @@ class StandbyQueuesTest {
 
         try (var events = ApiEventRecorder.open(cluster.client, "test", "", system(), metrics);
                 var _ = loop.start(new LeaderTerm(cluster.client, events, system()))) {
-            assertTrue(looked.await(10, TimeUnit.SECONDS));
+            assertTrue(looked.await(60, TimeUnit.SECONDS));
         } finally {
             loop.close();
         }

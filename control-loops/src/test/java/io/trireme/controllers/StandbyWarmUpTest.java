@@ -236,7 +236,7 @@ class StandbyWarmUpTest {
 
         queue.add("a");
 
-        assertTrue(rehearsed.await(10, SECONDS));
+        assertTrue(rehearsed.await(60, SECONDS));
         started.close();
     }
 

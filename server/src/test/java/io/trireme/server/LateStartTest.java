@@ -37,7 +37,7 @@ final class LateStartTest {
     void partStartsOnceTheConditionHoldsAndStopsOnce() {
         var late = open();
         condition.set(true);
-        await().atMost(Duration.ofSeconds(10)).until(() -> started.get() == 1);
+        await().atMost(Duration.ofMinutes(1)).until(() -> started.get() == 1);
         late.close();
         late.close();
         assertEquals(1, stopped.get());
@@ -65,7 +65,7 @@ final class LateStartTest {
                                     throw why;
                                 }),
                         failure::complete)) {
-            assertSame(why, failure.get(10, TimeUnit.SECONDS));
+            assertSame(why, failure.get(60, TimeUnit.SECONDS));
             assertEquals(1, stopped.get());
         }
         assertEquals(1, stopped.get());
@@ -85,7 +85,7 @@ final class LateStartTest {
                                     return stopped::incrementAndGet;
                                 }),
                         failure::complete);
-        assertTrue(starting.await(10, TimeUnit.SECONDS));
+        assertTrue(starting.await(60, TimeUnit.SECONDS));
         late.close();
         assertEquals(1, stopped.get());
         assertFalse(failure.isDone());

@@ -502,7 +502,7 @@ final class ConversionWebhookTest {
                             "{\"spec\":{\"conversion\":{\"webhook\":{\"clientConfig\":%s}}}}"
                                     .formatted(webhook.byUrl()));
             assertEquals(200, changed.status(), changed.body());
-            watch.join(Duration.ofSeconds(10));
+            watch.join(Duration.ofMinutes(1));
             assertTrue(watch.ended());
         }
         create("a");

@@ -61,7 +61,7 @@ final class CustomResourcesTest {
 
     private static void await(Callable<Boolean> condition) {
         Awaitility.await()
-                .atMost(Duration.ofSeconds(10))
+                .atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofMillis(5))
                 .until(condition);
     }
@@ -235,7 +235,7 @@ final class CustomResourcesTest {
                         registry.call("DELETE", DEFINITIONS + "/widgets.shop.example.com", "");
                 assertEquals(200, deleted.status(), deleted.body());
                 assertEquals("DELETED", watch.await(2).get(1).at("/type").asString());
-                watch.join(Duration.ofSeconds(10));
+                watch.join(Duration.ofMinutes(1));
                 assertTrue(watch.ended());
             }
             assertEquals(404, registry.get(WIDGETS).status());

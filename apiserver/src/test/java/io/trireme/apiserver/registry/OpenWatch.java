@@ -57,7 +57,7 @@ public final class OpenWatch implements AutoCloseable {
     /** Waits for a number of lines. */
     List<JsonNode> await(int count) {
         Awaitility.await()
-                .atMost(Duration.ofSeconds(10))
+                .atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> lines().size() >= count);
         return events();

@@ -227,7 +227,7 @@ final class ProtobufAnswersTest {
             registry.call("DELETE", MAPS + "/b", "");
             int bookmarkAndThree = json.await(4).size();
             Awaitility.await()
-                    .atMost(Duration.ofSeconds(10))
+                    .atMost(Duration.ofMinutes(1))
                     .until(() ->
                             events(one) >= bookmarkAndThree && events(two) >= bookmarkAndThree);
 

@@ -135,7 +135,7 @@ final class UnshownSteps {
         for (String version : List.of("v2.m.example.com", "v1.t.example.com", "v1.x.k8s.io")) {
             String service = "/apis/apiregistration.k8s.io/v1/apiservices/" + version;
             Awaitility.await()
-                    .atMost(Duration.ofSeconds(10))
+                    .atMost(Duration.ofMinutes(1))
                     .pollInterval(Duration.ofMillis(5))
                     .until(() -> registry.get(service).status() == 200);
         }

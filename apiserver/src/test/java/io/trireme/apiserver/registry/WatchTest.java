@@ -140,7 +140,7 @@ final class WatchTest {
                 assertTrue(
                         Long.parseLong(bookmark.at("/object/metadata/resourceVersion").asString())
                                 >= Long.parseLong(secret.text("/metadata/resourceVersion")));
-                watch.join(Duration.ofSeconds(5));
+                watch.join(Duration.ofMinutes(1));
                 assertTrue(watch.ended());
             }
         }

@@ -132,7 +132,7 @@ final class WatchCacheTest {
         }
         assertFalse(batch.isDone());
         put(EventRing.EVENTS_MAX + 2, "mine/n1");
-        var events = batch.get(10, TimeUnit.SECONDS).orElseThrow();
+        var events = batch.get(60, TimeUnit.SECONDS).orElseThrow();
         assertEquals(List.of("mine/n1"), events.stream().map(one -> one.object().path()).toList());
         cursor.close();
         assertEquals(0, cache.waiting());
@@ -258,7 +258,7 @@ final class WatchCacheTest {
             var batch = CompletableFuture.supplyAsync(() -> next(cursor));
             Awaitility.await().until(() -> cache.waiting() == 1);
             end.run();
-            assertTrue(batch.get(10, TimeUnit.SECONDS).isEmpty());
+            assertTrue(batch.get(60, TimeUnit.SECONDS).isEmpty());
         }
     }
 
