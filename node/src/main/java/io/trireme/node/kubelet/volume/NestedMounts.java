@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -27,21 +28,29 @@ final class NestedMounts {
                 .toList();
     }
 
-    /** The directories of a volume that lead to a mount point of any container. */
+    /**
+     * The directories of a volume that lead to a mount point of any container. There are none if a
+     * subPath is mounted, because the links in such a directory would lead out of that mount.
+     */
     static Set<List<FileName>> parents(Pod pod, String volume) {
         var parents = new HashSet<List<FileName>>();
-        Stream.concat(
-                        pod.getSpec().getInitContainers().stream(),
-                        pod.getSpec().getContainers().stream())
-                .flatMap(container ->
-                        container.getVolumeMounts().stream()
-                                .filter(mount -> mount.getName().equals(volume) && isWhole(mount))
-                                .flatMap(mount -> below(container, mount).stream()))
-                .forEach(path -> {
+        var containers = new ArrayList<>(pod.getSpec().getInitContainers());
+        containers.addAll(pod.getSpec().getContainers());
+        for (Container container : containers) {
+            for (VolumeMount mount : container.getVolumeMounts()) {
+                if (!mount.getName().equals(volume)) {
+                    continue;
+                }
+                if (!isWhole(mount)) {
+                    return Set.of();
+                }
+                for (List<FileName> path : below(container, mount)) {
                     for (int length = 1; length < path.size(); length++) {
                         parents.add(path.subList(0, length));
                     }
-                });
+                }
+            }
+        }
         return parents;
     }
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -328,6 +329,26 @@ final class VolumeManagerTest {
         assertEquals("2", Files.readString(config.resolve("a/x/two")));
         assertEquals(List.of("c"), names(config.resolve("a/b")));
         assertEquals(inode, Files.getAttribute(config.resolve("a/b/c"), "unix:ino"));
+    }
+
+    @Test
+    void directoryThatIsASubPathHoldsFilesAndNoLinks() throws Exception {
+        Pod pod =
+                FakeNode.pod(
+                        "u",
+                        """
+                        `volumes`:[{`name`:`e`,`emptyDir`:{}},{`name`:`v`,`configMap`:{`name`:`c`,
+                          `items`:[{`key`:`one`,`path`:`conf/a`},{`key`:`one`,`path`:`conf/b`}]}}],
+                        `containers`:[{`name`:`app`,`volumeMounts`:[
+                          {`name`:`v`,`mountPath`:`/etc/app`},
+                          {`name`:`e`,`mountPath`:`/etc/app/conf/a`,`subPath`:`a`},
+                          {`name`:`v`,`mountPath`:`/conf`,`subPath`:`conf`}]}]
+                        """);
+        node.put(ConfigMap.class, "c", "`data`:{`one`:`1`}");
+
+        var _ = volumes.setUp(pod);
+
+        assertTrue(Files.isRegularFile(config.resolve("conf/b"), LinkOption.NOFOLLOW_LINKS));
     }
 
     private static Cri.Mount.Builder mount(String containerPath, Path hostPath) {
