@@ -10,7 +10,7 @@ public interface TimeLeft {
 
     TimeLeft UNLIMITED = limit -> limit;
 
-    /** The smaller of a limit and the time left, which is in whole seconds and at least one. */
+    /** The smaller of a limit and the time left, which is rounded up to whole seconds. */
     Duration cap(Duration limit);
 
     /** That of this thread's request, if it has one. */

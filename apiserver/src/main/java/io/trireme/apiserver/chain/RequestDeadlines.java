@@ -88,7 +88,9 @@ final class RequestDeadlines implements AutoCloseable {
             if (!running.contains(this)) {
                 return limit;
             }
-            var left = Duration.ofSeconds(Math.max(1, looksAllowed - (looks.get() - begunAtLook)));
+            // Rounded up: a webhook that gave up before this guard fires might be ignored.
+            long looksLeft = looksAllowed + 1 - (looks.get() - begunAtLook);
+            var left = Duration.ofSeconds(Math.max(1, looksLeft));
             return left.compareTo(limit) < 0 ? left : limit;
         }
 
