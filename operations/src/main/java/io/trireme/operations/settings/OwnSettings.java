@@ -35,7 +35,7 @@ final class OwnSettings {
 
     /** The keys whose files the server reads again by itself. */
     private static final List<String> WATCHED =
-            List.of("authentication-config", ClusterSettings.ARCHIVE_URL);
+            List.of("authentication-config", "authorization-config", ClusterSettings.ARCHIVE_URL);
 
     private static final int DIGEST_LENGTH = 16;
 
