@@ -82,6 +82,12 @@ need_add_on_programs() {
   need_from_conda_forge helm kubernetes-helm
 }
 
+need_operator_programs() {
+  need git "Argo CD deploys commits" git
+  # Debian's Prometheus has no Kubernetes discovery.
+  need_from_conda_forge argocd argocd-cli redis-server prometheus
+}
+
 need_kubeadm_programs() {
   local program
   for program in kube-{apiserver,controller-manager,scheduler}; do need_from_conda_forge "$program" "kubernetes-server=$kubernetes_version"; done
@@ -227,8 +233,7 @@ run_quick_tests() {
 need_programs_of_groups() {
   need_test_programs
   [[ $groups != *add-ons* ]] || need_add_on_programs
-  # Debian's Prometheus has no Kubernetes discovery.
-  [[ $groups != *operators* ]] || need_from_conda_forge argocd argocd-cli redis-server prometheus
+  [[ $groups != *operators* ]] || need_operator_programs
   [[ $groups != *kubeadm* ]] || need_kubeadm_programs
   [[ $groups != *systemd* ]] || [ "$(id -u)" != 0 ] || need_from_conda_forge traefik traefik
   [[ "${maven[*]} " != *'-Ddifferential.apiserver=kube-apiserver '* ]] ||

@@ -23,6 +23,7 @@ import java.util.Map;
 final class ArgoCdIT {
     private static final String COMMIT =
             """
+            until [ -f /tmp/application/.git/HEAD ]; do sleep 1; done
             cd /tmp/application
             cat >pod.yaml <<END
             apiVersion: v1
