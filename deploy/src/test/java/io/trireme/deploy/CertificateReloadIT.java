@@ -75,6 +75,9 @@ final class CertificateReloadIT {
         if (files.certificate().toString().endsWith("-apiserver.crt")) {
             var admin = ClusterPki.admin(files.authority().getParent());
             tls = TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
+        } else if (files.certificate().toString().endsWith("-etcd.crt")) {
+            var client = ClusterPki.etcdClient(files.authority().getParent());
+            tls = TlsContexts.mutual(client.ca(), client.certificate(), client.key());
         }
         var socket =
                 (SSLSocket) tls.getSocketFactory().createSocket(address.host(), address.port());
