@@ -22,6 +22,7 @@ import io.trireme.operations.join.JoinClient;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -42,6 +43,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /** Bundles of a server in this process, whose objects, files and logs are full of credentials. */
+@Isolated("the thread dump includes the servers of every running test")
 final class SupportBundleIT {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
@@ -81,7 +83,7 @@ final class SupportBundleIT {
             List<String> secrets = plantLog(cluster.files(), admin.api(), config.pkiDir());
             cluster.withProcessFiles();
 
-            var files = bundle("--dir=" + cluster.files().folder());
+            var files = bundle("--dir=" + cluster.files().folder(), "--timeout=5m");
 
             assertHas(files, "status.txt", "server-1");
             assertHas(files, "server-1/server.yaml", "token-file: " + tokens);

@@ -64,7 +64,11 @@ public record BundleItem(String name, Source source) {
 
     /** Runs a program. Its exit code is a failure only if it has printed no result. */
     public static String run(List<String> command) throws InterruptedException {
-        var result = new Commands(List.of(), Map.of(), BYTES_MAX + 1).execute(command, "", TIMEOUT);
+        return run(command, TIMEOUT);
+    }
+
+    static String run(List<String> command, Duration timeout) throws InterruptedException {
+        var result = new Commands(List.of(), Map.of(), BYTES_MAX + 1).execute(command, "", timeout);
         if (result.exitCode() != 0 && result.stdout().isEmpty()) {
             throw Commands.failure(command, result);
         }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,9 @@ import java.util.stream.Stream;
 
 /** The items that describe a machine and its processes. */
 public final class HostItems {
+    /** A busy JVM dumps slowly. The bundle's own deadline still applies. */
+    private static final Duration DUMP_TIMEOUT = Duration.ofMinutes(3);
+
     /** A file name and its command. None sends a packet or prints the arguments of a process. */
     private static final String NETWORK =
             """
@@ -88,7 +92,9 @@ public final class HostItems {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         try {
             String output =
-                    BundleItem.run(List.of(jcmd, Long.toString(pid), "Thread.dump_to_file", file));
+                    BundleItem.run(
+                            List.of(jcmd, Long.toString(pid), "Thread.dump_to_file", file),
+                            DUMP_TIMEOUT);
             if (Files.notExists(dump)) {
                 throw new IOException(
                         "jcmd: " + output.lines().limit(2).collect(Collectors.joining(" ")));
