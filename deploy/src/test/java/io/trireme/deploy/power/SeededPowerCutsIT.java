@@ -3,6 +3,7 @@ package io.trireme.deploy.power;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -19,6 +20,7 @@ import java.util.stream.LongStream;
 @Tag("on-request")
 @EnabledIfSystemProperty(named = "power.cuts", matches = "\\d+", disabledReason = "nightly")
 @Tag("root")
+@Isolated("a power cut ends Ratis' threads with exceptions, which Awaitility reports in any test")
 final class SeededPowerCutsIT {
     private static final List<Moment> MOMENTS = List.of(Moment.values());
     private static final Set<Moment> NEED_PEERS =

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,6 +24,7 @@ import java.util.List;
 
 /** Power cuts that keep nothing unsynced, so that each missing sync shows every time. */
 @Tag("root")
+@Isolated("a power cut ends Ratis' threads with exceptions, which Awaitility reports in any test")
 final class StoreSyncsIT {
     @TempDir static Path root;
 
