@@ -70,8 +70,8 @@ final class ConfigIT {
         // One path with another content on the last server, as after an edit on one machine.
         Path policy = directory.resolve("policy.yaml");
         Path authentication = Files.writeString(directory.resolve("authn.yaml"), AUTHENTICATION);
-        Path authorization = Files.writeString(directory.resolve("authz.yaml"), AUTHORIZATION);
         for (String name : names) {
+            Path authorization = Files.writeString(authorizationFile(name), AUTHORIZATION);
             Files.writeString(policy, policy(name.equals(names.getLast()) ? "None" : "Metadata"));
             Files.writeString(
                     cluster.configurationFile(name),
@@ -88,14 +88,14 @@ final class ConfigIT {
         setsLive();
         switchesAuthentication();
         unsets();
-        reloadsAndSwitchesAuthorization(authorization);
+        reloadsAndSwitchesAuthorization();
         addsACertificateName();
         serverWithoutACopyTakesTheStores();
         startsWithoutAQuorum();
     }
 
     /** The webhook is never called: its condition is false, or fails and so denies. */
-    private void reloadsAndSwitchesAuthorization(Path file) throws Exception {
+    private void reloadsAndSwitchesAuthorization() throws Exception {
         String webhook =
                 """
                 - type: Webhook
@@ -109,7 +109,13 @@ final class ConfigIT {
                     matchConditions: [{expression: "request.user == 'eve' && int(request.user) > 0"}]
                 """
                         .formatted(cluster.kubeconfig());
-        Files.writeString(file, AUTHORIZATION + webhook);
+        assertFalse(authorizationDiffers());
+        Files.writeString(authorizationFile(names.getFirst()), AUTHORIZATION + webhook);
+        patiently().until(this::authorizationDiffers);
+        for (String name : names) {
+            Files.writeString(authorizationFile(name), AUTHORIZATION + webhook);
+        }
+        patiently().until(() -> !authorizationDiffers());
         patiently().until(this::deniesEve);
 
         Path other = Files.writeString(directory.resolve("other-authz.yaml"), AUTHORIZATION);
@@ -117,6 +123,16 @@ final class ConfigIT {
                 "without a restart",
                 cluster.run(0, "config", "set", "authorization-config=" + other, "--yes"));
         patiently().until(() -> !deniesEve());
+    }
+
+    private Path authorizationFile(String server) {
+        return directory.resolve(server + "-authz.yaml");
+    }
+
+    private boolean authorizationDiffers() {
+        var diff = new CommandRun();
+        var _ = diff.run("config", "diff", "--dir=" + cluster.files().folder());
+        return diff.out.toString().contains("authorization-config");
     }
 
     private boolean deniesEve() throws InterruptedException {
