@@ -42,7 +42,7 @@ public final class WebhookCalls {
     /**
      * Sends a body and waits for that of the answer.
      *
-     * @param limit for all of it, in whole seconds. The webhook is told this, or what is left of
+     * @param limit for all of it, in whole seconds. The webhook receives this, or the time left of
      *     the request. The call itself keeps the limit: if it failed earlier, a client's short
      *     timeout would skip a webhook that may fail
      * @throws WebhookException it could not be reached, took too long or answered with an error; in

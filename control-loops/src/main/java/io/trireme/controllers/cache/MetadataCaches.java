@@ -35,7 +35,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * The metadata of all objects that can be deleted, by uid and by owner, for all controllers that
- * look at any kind. What others hold whole is read there. A thread of its own lists the server's
+ * handle any kind. A resource with a full cache is read there. Its own thread lists the server's
  * resources, starts a cache for each new one and drops those that are gone. It does so a second
  * after a CRD or an APIService has changed, and every half minute.
  */
