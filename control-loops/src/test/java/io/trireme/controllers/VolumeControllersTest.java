@@ -8,6 +8,7 @@ import static io.trireme.controllers.volume.TestVolumes.volume;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.PersistentVolume;
@@ -57,8 +58,12 @@ class VolumeControllersTest {
         return cluster.find(PersistentVolumeClaim.class, name).orElseThrow();
     }
 
+    private PersistentVolume stored(String name) {
+        return cluster.find(PersistentVolume.class, name).orElseThrow();
+    }
+
     private String phase(String volume) {
-        return cluster.find(PersistentVolume.class, volume).orElseThrow().getStatus().getPhase();
+        return stored(volume).getStatus().getPhase();
     }
 
     private static Pod podWith(String claim) {
@@ -109,6 +114,29 @@ class VolumeControllersTest {
                 assertTrue(cluster.find(PersistentVolumeClaim.class, "c").isEmpty());
                 assertTrue(cluster.find(PersistentVolume.class, "v").isEmpty());
             });
+        }
+    }
+
+    @Test
+    void boundVolumeThatLosesItsClaimRefGoesBackToItsClaim() throws InterruptedException {
+        cluster.server.add(volume("v", "3Gi"));
+        cluster.server.add(claim("c", "2Gi"));
+        try (var _ = open()) {
+            eventually(() -> assertEquals("Bound", claimed("c").getStatus().getPhase()));
+            cluster.server.add(claim("another", "2Gi"));
+            eventually(() -> assertEquals(1, shop.messages("ProvisioningFailed").size()));
+
+            cluster.client
+                    .resource(PersistentVolume.class)
+                    .update(
+                            new PersistentVolumeBuilder(stored("v"))
+                                    .editSpec()
+                                    .withClaimRef(null)
+                                    .endSpec()
+                                    .build());
+
+            eventually(() -> assertNotNull(stored("v").getSpec().getClaimRef()));
+            assertEquals("c", stored("v").getSpec().getClaimRef().getName());
         }
     }
 

@@ -132,7 +132,8 @@ final class Comparison {
         allowed = allowed.widen(Bounds.allowedBy(sequence.subject(), workloads.getFirst()));
         boolean tooFew =
                 step.type() != Step.Type.DISRUPTION && seen.availableMin() < allowed.availableMin();
-        if (!tooFew && seen.activeMax() <= allowed.activeMax()) {
+        long exempt = Explanations.surgesOnLostNodes(kubernetes.state(), trireme.state());
+        if (!tooFew && seen.activeMax() <= allowed.activeMax() + exempt) {
             return Optional.empty();
         }
         String text = "Trireme reached %s, beyond %s\n%s".formatted(seen, allowed, difference());

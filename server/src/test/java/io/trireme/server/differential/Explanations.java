@@ -17,19 +17,52 @@ final class Explanations {
                 && kubernetes.linesOfAnyRollout().equals(trireme.linesOfAnyRollout())) {
             return Optional.of("a rollout chose other daemon pods");
         }
+        if (surgesOnLostNodes(kubernetes, trireme) > 0) {
+            return Optional.of("a surge replaced the pod of a lost node");
+        }
         // Kubernetes prefers a free volume with fewer access modes.
         if (kubernetes.all(Kind.VOLUME).stream()
                 .anyMatch(one -> reservedInVain(one, kubernetes, trireme))) {
             return Optional.of("a claim got the volume that was reserved for it");
         }
-        // Either may be first when the volume becomes free.
-        if (kubernetes.all(Kind.VOLUME).stream()
-                .anyMatch(one -> wentToRival(one, kubernetes, trireme))) {
-            return Optional.of("two claims named one free volume");
+        // Kubernetes may give a bound volume that lost its claimRef to a waiting claim.
+        if (trireme.all(Kind.VOLUME).stream().anyMatch(one -> takenFromClaim(one, kubernetes))) {
+            return Optional.of("a volume went back to its bound claim");
+        }
+        // Kubernetes suspects a cycle of owners even after a claim's foreground deletion has ended.
+        if (unblockedPods(kubernetes) > unblockedPods(trireme)
+                && kubernetes.all(Kind.CLAIM).stream().anyMatch(Fields::terminating)) {
+            return Optional.of("a foreground deletion went on waiting for a pod");
         }
         return kubernetes.all(Kind.STATEFUL_SET).stream()
                 .findFirst()
                 .flatMap(set -> findForStatefulSet(set, kubernetes, trireme));
+    }
+
+    /**
+     * Kubernetes mostly taints a lost node before its pods become unready. The replacement of an
+     * unready pod does not count against {@code maxSurge}.
+     */
+    static long surgesOnLostNodes(State kubernetes, State trireme) {
+        boolean surges =
+                trireme.all(Kind.DAEMON_SET).stream()
+                        .map(set -> text(set, "/spec/updateStrategy/rollingUpdate/maxSurge"))
+                        .anyMatch(surge -> surge.matches("[1-9].*"));
+        return surges
+                ? Math.max(0, waitingOnLostNodes(trireme) - waitingOnLostNodes(kubernetes))
+                : 0;
+    }
+
+    private static long waitingOnLostNodes(State state) {
+        var lost =
+                state.nodes().stream()
+                        .filter(node -> !Fields.ready(node))
+                        .map(Fields::name)
+                        .toList();
+        return state.pods().stream()
+                .filter(pod -> text(pod, "/status/phase").equals("Pending"))
+                .filter(pod -> lost.contains(Fields.node(pod)))
+                .count();
     }
 
     private static boolean reservedInVain(JsonNode volume, State kubernetes, State trireme) {
@@ -38,15 +71,19 @@ final class Explanations {
                 && !List.of("", Fields.name(volume)).contains(volumeOf(claim, kubernetes));
     }
 
-    private static boolean wentToRival(JsonNode volume, State kubernetes, State trireme) {
-        String name = Fields.name(volume);
-        String winner = text(volume, "/spec/claimRef/name");
-        return volumeOf(winner, trireme).equals(name)
-                && trireme.all(Kind.VOLUME).stream()
-                        .filter(one -> Fields.name(one).equals(name))
-                        .map(one -> text(one, "/spec/claimRef/name"))
-                        .anyMatch(rival ->
-                                !rival.equals(winner) && volumeOf(rival, kubernetes).equals(name));
+    private static boolean takenFromClaim(JsonNode volume, State kubernetes) {
+        String owner = text(volume, "/spec/claimRef/name");
+        return kubernetes.all(Kind.CLAIM).stream()
+                .filter(one -> Fields.name(one).equals(owner))
+                .filter(one -> text(one, "/spec/volumeName").equals(Fields.name(volume)))
+                .anyMatch(one -> text(one, "/status/phase").equals("Lost"));
+    }
+
+    private static long unblockedPods(State state) {
+        return state.pods().stream()
+                .map(pod -> text(pod, "/metadata/ownerReferences/0/blockOwnerDeletion"))
+                .filter("false"::equals)
+                .count();
     }
 
     private static String volumeOf(String claim, State state) {
