@@ -128,8 +128,8 @@
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.8.0-jre</version></dependency>
       <!-- fabric8: typed Kubernetes models for clients and controllers; its client is a test peer. -->
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client-bom</artifactId><version>${fabric8.version}</version><type>pom</type><scope>import</scope></dependency>
-      <!-- Tests run a real operator. It uses the fabric8 client above. -->
-      <dependency><groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework-core</artifactId><version>5.5.0</version></dependency>
+      <!-- Tests run a real operator. It uses the fabric8 client above, with which 5.5 cannot remove a finalizer: it expects Jackson 2. -->
+      <dependency><groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework-core</artifactId><version>5.3.2</version></dependency>
       <!-- The official Java client: an independent client in tests, and the source of the field
            descriptions that `kubectl explain` shows (read while building, never committed). -->
       <dependency><groupId>io.kubernetes</groupId><artifactId>client-java</artifactId><version>27.0.1</version></dependency>
