@@ -111,10 +111,8 @@
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-bom</artifactId><version>${protobuf.version}</version><type>pom</type><scope>import</scope></dependency>
       <!-- Netty: HTTP for the API server and the kubelet, and the codec of the cluster DNS. -->
+      <!-- Netty's list includes BoringSSL, for several times the JDK's handshake and cipher speed. That loads only with classes of its own version. -->
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>4.2.22.Final</version><type>pom</type><scope>import</scope></dependency>
-      <!-- Native TLS for the API server: several times the JDK's handshake and cipher speed. -->
-      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>2.0.87.Final</version></dependency>
-      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>2.0.87.Final</version><classifier>linux-x86_64</classifier></dependency>
       <!-- Jackson 3: JSON trees and streams; the same generation that fabric8's models use. -->
       <dependency><groupId>tools.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <!-- SnakeYAML reads YAML 1.1, as a Kubernetes API server does; Jackson 3's YAML reads 1.2. -->
