@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -30,13 +31,18 @@ public final class WatchCursor implements AutoCloseable {
     /**
      * Waits for the next events.
      *
+     * @param over whether the watch is to end. Whoever makes it so then calls {@link
+     *     WatchCache#wakeWatchers}, which reaches only those that already wait.
      * @return none when the time is over; empty when this watcher was too slow, or the cache began
      *     anew, and events are lost to it
      */
-    public Optional<List<CacheEvent>> next(Duration limit) throws InterruptedException {
+    public Optional<List<CacheEvent>> next(Duration limit, BooleanSupplier over)
+            throws InterruptedException {
         var available = new CountDownLatch(1);
         cache.advance(position, 0, available::countDown);
-        var _ = available.await(limit.toNanos(), TimeUnit.NANOSECONDS);
+        if (!over.getAsBoolean()) {
+            var _ = available.await(limit.toNanos(), TimeUnit.NANOSECONDS);
+        }
         var events = cache.peek(position, BATCH_MAX);
         int count = events.map(List::size).orElse(0);
         cache.advance(position, count, () -> {});

@@ -302,7 +302,7 @@ public final class Watching {
                     }
                     wait = Duration.ZERO;
                 }
-                var events = start.cursor().next(wait);
+                var events = start.cursor().next(wait, resource.view()::superseded);
                 if (resource.view().superseded()) {
                     // The client resumes from what it has, and gets the new definition's view.
                     return;

@@ -88,11 +88,11 @@ final class WatchCacheTest {
         put(2, "a/x");
         put(3, "a/y");
         delete(4, "a/x");
-        var events = cursor.next(Duration.ZERO).orElseThrow();
+        var events = pending(cursor).orElseThrow();
         assertEquals(
                 List.of("MODIFIED 2", "ADDED 3", "DELETED 4"),
                 events.stream().map(one -> one.type() + " " + one.revision()).toList());
-        assertEquals(List.of(), cursor.next(Duration.ZERO).orElseThrow());
+        assertEquals(List.of(), pending(cursor).orElseThrow());
     }
 
     @Test
@@ -102,7 +102,7 @@ final class WatchCacheTest {
         for (int i = 0; i <= EventRing.EVENTS_MAX; i++) {
             put(2 + i, "a/x");
         }
-        assertTrue(cursor.next(Duration.ZERO).isEmpty());
+        assertTrue(pending(cursor).isEmpty());
         assertFalse(cache.openAfter(new Revision(1), Scope.ALL).isPresent());
         assertTrue(cache.openAfter(cache.horizon(), Scope.ALL).isPresent());
     }
@@ -112,7 +112,7 @@ final class WatchCacheTest {
         put(1, "a/x");
         var cursor = cache.openAfter(new Revision(1), Scope.ALL).orElseThrow();
         replace(9, "a/z", 5);
-        assertTrue(cursor.next(Duration.ZERO).isEmpty());
+        assertTrue(pending(cursor).isEmpty());
         assertEquals(new Revision(9), cache.horizon());
         assertEquals(1, cache.snapshot().objects().size());
     }
@@ -159,9 +159,9 @@ final class WatchCacheTest {
         assertEquals(1, wakes.get());
         assertTrue(poll(cursor).isEmpty());
         assertEquals(
-                new Revision(3), cursor.next(Duration.ZERO).orElseThrow().getFirst().revision());
+                new Revision(3), pending(cursor).orElseThrow().getFirst().revision());
         assertTrue(cursor.isBehind());
-        assertEquals(1, cursor.next(Duration.ZERO).orElseThrow().size());
+        assertEquals(1, pending(cursor).orElseThrow().size());
         assertFalse(cursor.isBehind());
     }
 
@@ -188,7 +188,7 @@ final class WatchCacheTest {
     @Test
     void watcherOfAPartIsNotOvertakenBetweenThreadAndLoop() throws InterruptedException {
         var cursor = cache.openAtPresent(new Scope.Namespace("mine")).cursor();
-        assertEquals(List.of(), cursor.next(Duration.ZERO).orElseThrow());
+        assertEquals(List.of(), pending(cursor).orElseThrow());
         for (int i = 0; i <= EventRing.EVENTS_MAX; i++) {
             put(1 + i, "other/x");
         }
@@ -240,12 +240,28 @@ final class WatchCacheTest {
         return cursor.poll(_ -> true, wakes::incrementAndGet);
     }
 
+    private static Optional<List<CacheEvent>> pending(WatchCursor cursor)
+            throws InterruptedException {
+        return cursor.next(Duration.ZERO, () -> false);
+    }
+
     private static Optional<List<CacheEvent>> next(WatchCursor cursor) {
         try {
-            return cursor.next(Duration.ofSeconds(30));
+            return cursor.next(Duration.ofSeconds(30), () -> false);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    @Test
+    void watcherThatWasEndedJustBeforeItsWaitDoesNotSleep() throws Exception {
+        var cursor = cache.openAtPresent(new Scope.One("a/x")).cursor();
+        cache.wakeWatchers();
+
+        // The condition holds only once the cursor waits, so a look before that would miss it.
+        var events = cursor.next(Duration.ofDays(1), () -> cache.waiting() == 1);
+
+        assertEquals(Optional.of(List.of()), events);
     }
 
     @Test
@@ -281,7 +297,7 @@ final class WatchCacheTest {
         var cursor = cache.openAfter(Revision.ZERO, Scope.ALL).orElseThrow();
         put(1, "a/x");
         put(2, "a/x");
-        var events = cursor.next(Duration.ZERO).orElseThrow();
+        var events = pending(cursor).orElseThrow();
         byte[] first = events.getFirst().encoded("form", () -> new byte[] {1});
         assertSame(first, events.getFirst().encoded("form", () -> new byte[] {2}));
 
