@@ -3,14 +3,12 @@ package io.trireme.store.ratis;
 import io.trireme.store.StoreException;
 import io.trireme.store.ratis.files.DataDisk;
 import io.trireme.store.ratis.files.DataFolder;
-import io.trireme.store.ratis.files.RaftFiles;
-import io.trireme.store.ratis.files.TornTails;
-import io.trireme.store.ratis.leader.LogInternals;
+import io.trireme.store.ratis.log.StoreLog;
+import io.trireme.store.ratis.log.TornTails;
 import io.trireme.store.ratis.rows.RocksRows;
 import io.trireme.store.ratis.statemachine.StoreStateMachine;
 
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.raftlog.RaftLog;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +43,7 @@ record Erasure(RaftMember member, RocksRows rows, DataDisk disk, Runnable logEnt
     private void erase(RaftServer.Division division)
             throws IOException, InterruptedException, ExecutionException {
         var directory = division.getRaftStorage().getStorageDir();
-        RaftLog log = division.getRaftLog();
+        StoreLog log = StoreLog.of(division);
         long lastToErase = log.getLastCommittedIndex();
         // These transfers have ended once this member applies another entry.
         List<Path> abandonedSnapshots = list(directory.getTmpDir().toPath());
@@ -59,19 +57,14 @@ record Erasure(RaftMember member, RocksRows rows, DataDisk disk, Runnable logEnt
                         .formatted(Math.ceilDiv(shortfall, 1 << 20)));
         require(rows.rewriteFiles(), "the state was replaced or closed");
 
-        LogInternals.closeSegment(log);
+        log.closeSegment();
         // Gives the checkpoint an index of its own, and leaves an entry in the log.
         logEntry.run();
         require(
                 ((StoreStateMachine) division.getStateMachine()).replaceCheckpoints(),
                 "an older snapshot is being sent");
         long checkpoint = division.getStateMachine().getLatestSnapshot().getIndex();
-        // One at a time: Ratis deletes the newest first, and a crash would leave a gap.
-        for (long end : RaftFiles.closedSegmentBytes(directory.getRoot().toPath()).keySet()) {
-            if (end < checkpoint) {
-                var _ = LogInternals.purge(log, end).get();
-            }
-        }
+        var _ = log.purgeUpTo(checkpoint - 1).get();
         require(log.getStartIndex() > lastToErase, "the log changed meanwhile");
         TornTails.erase(directory.getRoot().toPath());
         DataFolder.sync(directory.getStateMachineDir().toPath());

@@ -2,8 +2,7 @@ package io.trireme.store.ratis;
 
 import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.store.ratis.config.StoreConfig;
-import io.trireme.store.ratis.files.RaftFiles;
-import io.trireme.store.ratis.leader.LogInternals;
+import io.trireme.store.ratis.log.StoreLog;
 
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -81,20 +80,17 @@ final class LogRetention {
         try {
             // A follower that installs a snapshot would otherwise need the next one right after it.
             purge(division, Math.min(checkpoint.getIndex(), member.lowestMatchIndex()));
-        } catch (IOException | ExecutionException | TimeoutException | IllegalStateException e) {
+        } catch (IOException | ExecutionException | TimeoutException e) {
             LOG.atWarn().addKeyValue("reason", e).log("failed to purge the Raft log; will retry");
         }
     }
 
     private void purge(RaftServer.Division division, long firstNeeded)
-            throws IOException, InterruptedException, ExecutionException, TimeoutException {
-        var segments =
-                RaftFiles.closedSegmentBytes(
-                        division.getRaftStorage().getStorageDir().getRoot().toPath());
-        for (long end : plan(segments, firstNeeded, keptBytes)) {
-            var _ =
-                    LogInternals.purge(division.getRaftLog(), end)
-                            .get(PURGE_SECONDS_MAX, TimeUnit.SECONDS);
+            throws InterruptedException, ExecutionException, TimeoutException {
+        StoreLog log = StoreLog.of(division);
+        List<Long> expired = plan(log.closedSegmentBytes(), firstNeeded, keptBytes);
+        if (!expired.isEmpty()) {
+            var _ = log.purgeUpTo(expired.getLast()).get(PURGE_SECONDS_MAX, TimeUnit.SECONDS);
         }
         checkedIndex = firstNeeded;
     }

@@ -6,14 +6,14 @@ import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.Enrollment;
-import io.trireme.store.ratis.files.LogLock;
 import io.trireme.store.ratis.files.MemberStartException;
-import io.trireme.store.ratis.files.RaftFiles;
 import io.trireme.store.ratis.files.RepairRecord;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.files.StartFailure;
 import io.trireme.store.ratis.files.StoredPeers;
 import io.trireme.store.ratis.history.AppliedMark;
+import io.trireme.store.ratis.log.LogLock;
+import io.trireme.store.ratis.log.RaftFiles;
 import io.trireme.store.ratis.rows.RocksFiles;
 import io.trireme.store.ratis.rows.RocksRows;
 import io.trireme.store.ratis.rpc.RaftSettings;
@@ -86,7 +86,7 @@ record MemberStart(
                         && stored.get().stream()
                                 .noneMatch(peer -> peer.getId().toString().equals(config.self()));
         return omitted && Enrollment.wasAccepted(folder)
-                ? StoredPeers.findLastLogged(log).or(() -> stored)
+                ? RaftFiles.findLastConfiguration(log).map(StoredPeers::peers).or(() -> stored)
                 : stored;
     }
 

@@ -11,7 +11,6 @@ import io.trireme.store.ratis.config.StoreTimeouts;
 import io.trireme.store.ratis.files.Closing;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.Enrollment;
-import io.trireme.store.ratis.files.RaftFiles;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.files.StartFailure;
 import io.trireme.store.ratis.history.HistoryGuard;
@@ -21,9 +20,9 @@ import io.trireme.store.ratis.leader.Followers;
 import io.trireme.store.ratis.leader.LeaderChannel;
 import io.trireme.store.ratis.leader.LeaderHistory;
 import io.trireme.store.ratis.leader.OwnDivision;
-import io.trireme.store.ratis.leader.RatisInternals;
 import io.trireme.store.ratis.leader.ServerShutdown;
 import io.trireme.store.ratis.leader.Standings;
+import io.trireme.store.ratis.log.RaftFiles;
 import io.trireme.store.ratis.membership.Admission;
 import io.trireme.store.ratis.membership.GroupAdmin;
 import io.trireme.store.ratis.membership.GroupStatus;
@@ -149,7 +148,7 @@ final class RaftMember implements AutoCloseable {
         RaftServer server = null;
         try {
             histories.checkBeforeStart(rpc.peers(), group.getPeers());
-            RaftFiles.recover(start.log());
+            RaftFiles.discardUnformatted(start.log());
             server =
                     RaftServer.newBuilder()
                             .setServerId(RaftPeerId.valueOf(config.self()))
@@ -163,7 +162,6 @@ final class RaftMember implements AutoCloseable {
                             .setStateMachine(stateMachine.apply(rpc.followers(), changed))
                             .build();
             server.start();
-            RatisInternals.stopPauseMonitor(server);
             if (!start.hasLog() && !start.waits()) {
                 start.enrollment().keepTakingPart(folder);
             }

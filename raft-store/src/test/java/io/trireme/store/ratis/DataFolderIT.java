@@ -16,10 +16,10 @@ import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
-import io.trireme.store.ratis.files.LogSegmentFileTest;
 import io.trireme.store.ratis.files.MemberStartException;
 import io.trireme.store.ratis.files.RocksManifest;
 import io.trireme.store.ratis.files.Snapshots;
+import io.trireme.store.ratis.log.LogSegmentFileTest;
 import io.trireme.store.ratis.transport.PeerProtocol;
 
 import org.junit.jupiter.api.Test;

@@ -11,15 +11,12 @@ import io.trireme.store.Bytes;
 import io.trireme.store.Revision;
 import io.trireme.store.Transaction;
 import io.trireme.store.ratis.config.StoreLimits;
-import io.trireme.store.ratis.leader.LogInternals;
+import io.trireme.store.ratis.log.StoreLog;
 
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.raftlog.RaftLogBase;
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
-import org.apache.ratis.util.AwaitToRun;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 
 final class MemberCloseIT {
@@ -40,42 +36,21 @@ final class MemberCloseIT {
 
     @TempDir private Path directory;
 
-    /**
-     * A leader's successor starts a new segment, and so an eviction, just when that leader stops.
-     */
+    /** A leader's successor makes it write to the log just when that leader stops. */
     @ParameterizedTest(name = "by Ratis itself: {0}")
     @ValueSource(booleans = {false, true})
-    void closesWhileACacheEvictionIsDue(boolean byRatis) throws Exception {
+    void closesWhileTheLogChangesItsSegment(boolean byRatis) throws Exception {
         try (var group = new TestGroup(directory, StoreLimits.DEFAULT, 1).openAll()) {
             String id = group.awaitLeader();
             RatisStore store = group.store(id);
-            var division = ((RaftMember) field(RatisStore.class, "member", store)).division();
-            var log = division.getRaftLog();
-            for (int segment = 0; segment < 4; segment++) {
-                store.commit(Transaction.put(Bytes.utf8("key"), Bytes.utf8("value")));
-                LogInternals.closeSegment(log);
-            }
+            var division = ((RaftMember) field(store, "member")).division();
+            store.commit(Transaction.put(Bytes.utf8("key"), Bytes.utf8("value")));
             Revision last = store.currentRevision();
-            var lock = (ReentrantReadWriteLock) field(RaftLogBase.class, "lock", log);
-            var eviction = (AwaitToRun) field(SegmentedRaftLog.class, "cacheEviction", log);
-            var evictor =
-                    (Thread)
-                            ((AtomicReference<?>) field(AwaitToRun.class, "daemon", eviction))
-                                    .get();
             var close = new FutureTask<Void>(byRatis ? division::close : store::close, null);
             group.forget(id);
 
-            // The lock is fair, so the close gets it before the eviction.
-            lock.readLock().lock();
-            try {
-                Thread.ofPlatform().daemon().start(close);
-                await().atMost(LIMIT).until(lock::hasQueuedThreads);
-                eviction.signal();
-                await().atMost(LIMIT)
-                        .until(() -> !evictor.isAlive() || lock.hasQueuedThread(evictor));
-            } finally {
-                lock.readLock().unlock();
-            }
+            StoreLog.of(division).closeSegment();
+            Thread.ofPlatform().daemon().start(close);
 
             close.get(LIMIT.toSeconds(), SECONDS);
             store.close();

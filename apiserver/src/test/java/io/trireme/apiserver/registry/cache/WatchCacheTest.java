@@ -158,8 +158,7 @@ final class WatchCacheTest {
         }
         assertEquals(1, wakes.get());
         assertTrue(poll(cursor).isEmpty());
-        assertEquals(
-                new Revision(3), pending(cursor).orElseThrow().getFirst().revision());
+        assertEquals(new Revision(3), pending(cursor).orElseThrow().getFirst().revision());
         assertTrue(cursor.isBehind());
         assertEquals(1, pending(cursor).orElseThrow().size());
         assertFalse(cursor.isBehind());

@@ -1,6 +1,8 @@
 package io.trireme.deploy.life.raft;
 
-import io.trireme.store.ratis.files.RaftFiles;
+import io.trireme.store.ratis.log.LogDirectory;
+import io.trireme.store.ratis.log.LogRecovery;
+import io.trireme.store.ratis.log.RaftFiles;
 
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftConfiguration;
@@ -40,6 +42,7 @@ final class ModelLog {
                         ? LogProtoUtils.toRaftConfiguration(
                                 LogEntryProto.parseFrom(Files.readAllBytes(membersFile())))
                         : first;
+        new LogRecovery(LogDirectory.of(group), base.getIndex()).recover((_, _) -> group);
         RaftFiles.readAfter(base.getIndex(), group, entries::add);
         readMembers();
     }

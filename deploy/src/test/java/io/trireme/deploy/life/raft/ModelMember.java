@@ -5,8 +5,8 @@ import static org.apache.ratis.proto.RaftProtos.RaftPeerRole.LISTENER;
 
 import io.trireme.deploy.life.runtime.Scheduler;
 import io.trireme.deploy.life.runtime.Work;
-import io.trireme.store.ratis.files.RaftFiles;
 import io.trireme.store.ratis.files.Snapshots;
+import io.trireme.store.ratis.log.RaftFiles;
 import io.trireme.store.ratis.membership.GroupStatus;
 
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;

@@ -62,18 +62,16 @@ public final class RatisCalls {
         return () -> {};
     }
 
-    @Replaces({STORE + "files.DurableLog#attach", STORE + "monitor.HealthMonitor#start"})
+    @Replaces(STORE + "log.LogInstallation#install")
+    public static void skip(Object first, Object second, Object third, Object fourth) {}
+
+    @Replaces(STORE + "monitor.HealthMonitor#start")
     public static void skip(Object first, Object second, Object third) {}
 
     @Replaces(STORE + "rpc.LearnerTimer#end")
     public static void skip(Object first, Object second) {}
 
-    @Replaces({
-        STORE + "statemachine.StoreStateMachine#stopCacheEviction",
-        STORE + "statemachine.BackgroundWork#applied",
-        STORE + "leader.RatisInternals#stopPauseMonitor",
-        STORE + "rows.Pace#nextStep"
-    })
+    @Replaces({STORE + "statemachine.BackgroundWork#applied", STORE + "rows.Pace#nextStep"})
     public static void skip(Object receiver) {}
 
     /** The state machine's background tasks never block, so they do not overlap. */

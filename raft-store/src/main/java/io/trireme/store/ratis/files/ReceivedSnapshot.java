@@ -29,12 +29,14 @@ public final class ReceivedSnapshot {
         DataFolder.sync(directory(storage, transferId).resolve(relative));
     }
 
-    /** Adds the completely received checkpoint to the member's own, by one durable rename. */
-    public static void install(RaftStorage storage) throws IOException {
-        var directories = storage.getStorageDir();
-        // The transfer's first chunk has deleted all other transfers.
-        Path checkpoint = onlyChild(onlyChild(directories.getTmpDir().toPath()));
-        Path checkpoints = directories.getStateMachineDir().toPath();
+    /** The checkpoint of the transfer that has just ended. Its first chunk deleted all others. */
+    public static Path checkpoint(RaftStorage storage) throws IOException {
+        return onlyChild(onlyChild(storage.getStorageDir().getTmpDir().toPath()));
+    }
+
+    /** Adds a completely received checkpoint to the member's own, by one durable rename. */
+    public static void install(RaftStorage storage, Path checkpoint) throws IOException {
+        Path checkpoints = storage.getStorageDir().getStateMachineDir().toPath();
         Path target = checkpoints.resolve(checkpoint.getFileName());
         // A leader may repeat the transfer before the member has loaded the first copy.
         if (Files.exists(target)) {

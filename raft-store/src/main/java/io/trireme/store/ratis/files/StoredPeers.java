@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 
 /** Members in Ratis' words, and those that its last committed configuration on disk names. */
 public final class StoredPeers {
@@ -51,20 +50,6 @@ public final class StoredPeers {
                     "the raft log is damaged: " + file + ": it cannot be read: " + e.getMessage(),
                     e);
         }
-    }
-
-    /** The members of the last configuration that the log has after its checkpoint. */
-    public static Optional<List<RaftPeer>> findLastLogged(Path group) throws IOException {
-        var last = new AtomicReference<RaftConfigurationProto>();
-        RaftFiles.readAfter(
-                Snapshots.newestIndex(group.resolve("sm")),
-                group,
-                entry -> {
-                    if (entry.hasConfigurationEntry()) {
-                        last.set(entry.getConfigurationEntry());
-                    }
-                });
-        return Optional.ofNullable(last.get()).map(StoredPeers::peers);
     }
 
     /** Voters and learners of a configuration, told apart by their startup role. */

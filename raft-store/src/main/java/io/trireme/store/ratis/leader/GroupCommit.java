@@ -6,6 +6,7 @@ import io.trireme.store.Bytes;
 import io.trireme.store.core.EntryCodec;
 import io.trireme.store.core.Invariant;
 import io.trireme.store.ratis.config.StoreLimits;
+import io.trireme.store.ratis.log.StoreLog;
 import io.trireme.store.ratis.transport.Deadlines;
 import io.trireme.store.ratis.transport.OnDemandThread;
 
@@ -33,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -217,13 +219,17 @@ public final class GroupCommit {
         }
         long begun = nanoTime.getAsLong();
         long sizeBytes = sent.stream().mapToLong(Proposal::sizeBytes).sum();
+        BiConsumer<RaftClientReply, Throwable> onEnd =
+                (reply, failure) -> {
+                    boolean committed = failure == null && reply.isSuccess();
+                    sendNext(server, committed ? sent : List.of(), begun);
+                    answer(server, sent, reply, failure);
+                };
+        // The followers get the entry first, and the deadline runs while the disk may stall.
         var _ =
-                Deadlines.limit(ask(server, sent), limitNanos(sizeBytes))
-                        .whenComplete((reply, failure) -> {
-                            boolean committed = failure == null && reply.isSuccess();
-                            sendNext(server, committed ? sent : List.of(), begun);
-                            answer(server, sent, reply, failure);
-                        });
+                StoreLog.syncAfter(() ->
+                        Deadlines.limit(ask(server, sent), limitNanos(sizeBytes))
+                                .whenComplete(onEnd));
     }
 
     private long limitNanos(long sizeBytes) {

@@ -4,7 +4,6 @@ import io.trireme.store.ratis.reflect.PrivateMember;
 
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
-import org.apache.ratis.util.JvmPauseMonitor;
 import org.apache.ratis.util.Timestamp;
 
 import java.time.Duration;
@@ -33,14 +32,6 @@ public final class RatisInternals {
                 (AtomicReference<Timestamp>)
                         PrivateMember.TRANSITION_TIME.get(PrivateMember.GET_ROLE.call(leader));
         since.set(Timestamp.currentTime().addTimeMs(FAR_AHEAD.toMillis()));
-    }
-
-    /**
-     * Stops a thread that reads the collectors' statistics twice a second, to make a paused leader
-     * step down. Nothing needs that: reads do not rest on a lease. The call needs no monitor.
-     */
-    public static void stopPauseMonitor(RaftServer started) {
-        ((JvmPauseMonitor) PrivateMember.PAUSE_MONITOR.get(started)).stop();
     }
 
     /** Has a leader take a follower for a member like any other, and no newcomer. */

@@ -6,7 +6,7 @@ import io.trireme.store.health.RecentSamples;
 
 import java.util.OptionalLong;
 
-/** The progress of the thread that writes the Raft log. Readers never wait for the disk. */
+/** The progress of the writes to the Raft log. Readers never wait for the disk. */
 public final class LogProgress {
     /** Older syncs say nothing about the disk's present speed. */
     private static final long SAMPLE_MILLIS_MAX = 30_000;
@@ -18,12 +18,12 @@ public final class LogProgress {
     private boolean busy;
     private long taskNanos = System.nanoTime();
 
-    synchronized void taskStarted() {
+    public synchronized void taskStarted() {
         busy = true;
         taskNanos = System.nanoTime();
     }
 
-    synchronized void taskFinished() {
+    public synchronized void taskFinished() {
         busy = false;
     }
 

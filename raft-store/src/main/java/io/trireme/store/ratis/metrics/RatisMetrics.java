@@ -12,7 +12,6 @@ import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
-import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
 import org.apache.ratis.util.TimeDuration;
 
 import java.util.Collection;
@@ -29,10 +28,6 @@ import java.util.function.Supplier;
  * its service loader; each member attaches its own under its id.
  */
 public final class RatisMetrics extends MetricRegistries {
-    /** Ends the name of the timer of each kind of task that Ratis' log worker runs. */
-    private static final String LOG_TASK_SUFFIX =
-            SegmentedRaftLogMetrics.RAFT_LOG_TASK_EXECUTION_TIME.formatted("");
-
     private final Map<String, StoreMetrics> targets = new ConcurrentHashMap<>();
     private final Map<MetricRegistryInfo, RatisMetricRegistry> registries =
             new ConcurrentHashMap<>();
@@ -118,13 +113,11 @@ public final class RatisMetrics extends MetricRegistries {
 
     private static final class Registry implements RatisMetricRegistry {
         private final MetricRegistryInfo info;
-        private final StoreMetrics metrics;
         private final MetricRegistry target;
         private final String prefix;
 
         Registry(MetricRegistryInfo info, StoreMetrics metrics) {
             this.info = info;
-            this.metrics = metrics;
             this.target = metrics.registry();
             this.prefix =
                     "%s.%s.%s."
@@ -150,24 +143,7 @@ public final class RatisMetrics extends MetricRegistries {
         @Override
         public Timekeeper timer(String name) {
             Timer timer = orDetached(() -> target.timer(prefix + name), Timer::new);
-            boolean logSync = name.equals(SegmentedRaftLogMetrics.RAFT_LOG_SYNC_TIME);
-            boolean logTask = name.endsWith(LOG_TASK_SUFFIX);
-            return () -> {
-                Timer.Context context = timer.time();
-                if (logTask) {
-                    metrics.logProgress().taskStarted();
-                }
-                return () -> {
-                    long nanos = context.stop();
-                    if (logTask) {
-                        metrics.logProgress().taskFinished();
-                    } else if (logSync) {
-                        metrics.logSync().observe(nanos);
-                        metrics.logProgress().synced(nanos);
-                    }
-                    return nanos;
-                };
-            };
+            return () -> timer.time()::stop;
         }
 
         @Override

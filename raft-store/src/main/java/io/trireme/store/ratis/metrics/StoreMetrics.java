@@ -119,6 +119,11 @@ public final class StoreMetrics {
         return logProgress;
     }
 
+    public void logSynced(long nanos) {
+        logSync.observe(nanos);
+        logProgress.synced(nanos);
+    }
+
     /** Each fsync of the Raft log. */
     public DurationHistogram logSync() {
         return logSync;

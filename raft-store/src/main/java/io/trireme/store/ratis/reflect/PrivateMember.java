@@ -1,6 +1,6 @@
 package io.trireme.store.ratis.reflect;
 
-import org.apache.ratis.server.raftlog.segmented.LogSegment;
+import org.apache.ratis.server.RaftConfiguration;
 
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
@@ -13,35 +13,16 @@ import java.lang.reflect.Method;
  */
 @SuppressWarnings("ImmutableEnumChecker") // a Field or Method does not change once it is accessible
 public enum PrivateMember {
-    PAUSE_MONITOR(field("impl.RaftServerProxy", "pauseMonitor")),
     SERVER_STATE(field("impl.RaftServerImpl", "state")),
     GET_ROLE(method("impl.RaftServerImpl", "getRole")),
     CHANGE_TO_CANDIDATE(method("impl.RaftServerImpl", "changeToCandidate", boolean.class)),
+    UPDATE_COMMIT(method("impl.RaftServerImpl", "submitUpdateCommitEvent")),
     LOG_SUPPLIER(field("impl.ServerState", "log")),
+    SET_MEMBERS(method("impl.ServerState", "setRaftConf", RaftConfiguration.class)),
     UPDATER_SUPPLIER(field("impl.ServerState", "stateMachineUpdater")),
-    UPDATER_STATE(field("impl.StateMachineUpdater", "state")),
     STOP_INDEX(field("impl.StateMachineUpdater", "stopIndex")),
     TRANSITION_TIME(field("impl.RoleInfo", "transitionTime")),
-    GET_FOLLOWER_STATE(method("impl.RoleInfo", "getFollowerState")),
-    CATCH_UP(method("impl.FollowerInfoImpl", "catchUp")),
-    LOG_STORAGE(field("raftlog.segmented.SegmentedRaftLog", "storage")),
-    LOG_CACHE(field("raftlog.segmented.SegmentedRaftLog", "cache")),
-    CACHE_EVICTION(field("raftlog.segmented.SegmentedRaftLog", "cacheEviction")),
-    LOG_WORKER(field("raftlog.segmented.SegmentedRaftLog", "fileLogWorker")),
-    PURGE(method("raftlog.segmented.SegmentedRaftLog", "purgeImpl", long.class)),
-    FLUSH_INDEX(field("raftlog.segmented.SegmentedRaftLogWorker", "flushIndex")),
-    WORKER_METRICS(field("raftlog.segmented.SegmentedRaftLogWorker", "raftLogMetrics")),
-    SEGMENT_STREAM(field("raftlog.segmented.SegmentedRaftLogWorker", "out")),
-    STREAM_CHECKSUM(field("raftlog.segmented.SegmentedRaftLogOutputStream", "checksum")),
-    CLOSE_SEGMENT(
-            method(
-                    "raftlog.segmented.SegmentedRaftLogWorker",
-                    "closeLogSegment",
-                    LogSegment.class)),
-    GET_OPEN_SEGMENT(method("raftlog.segmented.SegmentedRaftLogCache", "getOpenSegment")),
-    ROLL_OPEN_SEGMENT(
-            method("raftlog.segmented.SegmentedRaftLogCache", "rollOpenSegment", boolean.class)),
-    HAS_ENTRIES(method("raftlog.segmented.LogSegment", "hasEntries"));
+    CATCH_UP(method("impl.FollowerInfoImpl", "catchUp"));
 
     final AccessibleObject member;
 
@@ -92,7 +73,7 @@ public enum PrivateMember {
         }
     }
 
-    static Class<?> load(String type) throws ClassNotFoundException {
+    private static Class<?> load(String type) throws ClassNotFoundException {
         return Class.forName("org.apache.ratis.server." + type);
     }
 

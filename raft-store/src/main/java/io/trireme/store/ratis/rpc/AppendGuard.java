@@ -1,13 +1,12 @@
 package io.trireme.store.ratis.rpc;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import io.trireme.store.ratis.log.StoreLog;
 
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -17,38 +16,26 @@ import org.apache.ratis.util.ProtoUtils;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets a follower acknowledge entries only when its log holds and has flushed them, which is what
- * Raft's safety rests on.
+ * A follower's handling of entries. The thread that received them appends and syncs them.
  *
- * <p>Ratis 3.3 answers too early when a leader sends entries again: those that are in the
- * follower's log already are acknowledged though their first write may still wait for its turn. A
- * leader that counts them would lose acknowledged writes with that follower's process. The flush
- * index alone does not tell: it counts entries that were replaced until they are cut off on disk.
+ * <p>Ratis 3.3 checks under its monitor whether entries fit, and appends them outside of it. The
+ * entries of another leader, a snapshot or a vote could come in between.
  */
 final class AppendGuard {
-    private static final Executor SOON = CompletableFuture.delayedExecutor(1, MILLISECONDS);
-
     private final RaftServer server;
-    private final long limitNanos;
+    private final Duration limit;
     private final ReentrantLock appending = new ReentrantLock();
     private final ElectionPause elections = new ElectionPause();
 
     /**
-     * Done when the log has ended its work on all entries so far. Guarded by {@link #appending}.
+     * @param limit for the end of a learner's election timer
      */
-    private CompletableFuture<?> written = CompletableFuture.completedFuture(null);
-
-    /**
-     * @param limitMillis an acknowledgement that cannot be given for so long fails, and the leader
-     *     sends the entries again
-     */
-    AppendGuard(RaftServer server, long limitMillis) {
+    AppendGuard(RaftServer server, Duration limit) {
         this.server = server;
-        this.limitNanos = MILLISECONDS.toNanos(limitMillis);
+        this.limit = limit;
     }
 
     /** What the server answers to a leader, but not before it is true. */
@@ -64,74 +51,53 @@ final class AppendGuard {
             return heard;
         }
         if (request.getEntriesList().stream().anyMatch(LogEntryProto::hasConfigurationEntry)) {
-            LearnerTimer.end(division, Duration.ofNanos(limitNanos));
+            LearnerTimer.end(division, limit);
         }
-        var answer = appendAlone(request);
-        elections.adjust(division, request.getInitializing());
-        LogEntryProto last = request.getEntries(request.getEntriesCount() - 1);
-        RaftLog log = division.getRaftLog();
-        return answer.thenCompose(reply ->
-                reply.getResult() == AppendResult.SUCCESS
-                        ? awaitFlush(log, TermIndex.valueOf(last), reply, System.nanoTime())
-                        : CompletableFuture.completedFuture(reply));
+        return StoreLog.syncAfter(() -> append(division, request));
     }
 
-    /**
-     * Ratis looks whether entries fit under its lock, and appends them outside of it. Those of two
-     * connections, as of an old leader and a new one, must not come between each other.
-     *
-     * @return not before those that came earlier are written, too
-     */
-    private CompletableFuture<AppendEntriesReplyProto> appendAlone(
-            AppendEntriesRequestProto request) throws IOException {
+    private CompletableFuture<AppendEntriesReplyProto> append(
+            RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
         appending.lock();
         try {
             var answer = server.appendEntriesAsync(request);
-            var inTurn = written.thenCompose(_ -> answer);
-            // A failure is told to the one whose entries they were.
-            written = inTurn.handle((_, _) -> null);
-            return inTurn;
+            elections.adjust(division, request.getInitializing());
+            if (counts(division, request)) {
+                return answer;
+            }
+            var refusal = new IOException("the entries did not reach the log in their term");
+            return answer.thenCompose(reply ->
+                    reply.getResult() == AppendResult.SUCCESS
+                            ? CompletableFuture.failedFuture(refusal)
+                            : CompletableFuture.completedFuture(reply));
         } finally {
             appending.unlock();
         }
     }
 
     /**
-     * Takes a chunk of a snapshot. With the last one Ratis drops the entries that wait for the disk
-     * and never tells what became of them, so later ones must not wait for those.
+     * Whether the log has got the entries before any vote in a later term. Such a vote may have
+     * elected a leader without them, so their own leader must not count this member.
      */
+    private static boolean counts(RaftServer.Division division, AppendEntriesRequestProto request) {
+        var last = TermIndex.valueOf(request.getEntriesList().getLast());
+        RaftLog log = division.getRaftLog();
+        // Ratis compares the logs and takes the new term under this monitor.
+        synchronized (division) {
+            return division.getInfo().getCurrentTerm() == request.getLeaderTerm()
+                    && (last.equals(log.getTermIndex(last.getIndex()))
+                            || log.getStartIndex() > last.getIndex());
+        }
+    }
+
+    /** Takes a chunk of a snapshot. */
     InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto chunk)
             throws IOException {
         appending.lock();
         try {
-            InstallSnapshotReplyProto reply = server.installSnapshot(chunk);
-            if (chunk.getSnapshotChunk().getDone()
-                    && reply.getResult() == InstallSnapshotResult.SUCCESS) {
-                written = CompletableFuture.completedFuture(null);
-            }
-            return reply;
+            return server.installSnapshot(chunk);
         } finally {
             appending.unlock();
         }
-    }
-
-    private CompletableFuture<AppendEntriesReplyProto> awaitFlush(
-            RaftLog log, TermIndex last, AppendEntriesReplyProto reply, long since) {
-        if (holds(log, last)) {
-            return CompletableFuture.completedFuture(reply);
-        }
-        if (System.nanoTime() - since > limitNanos) {
-            return CompletableFuture.failedFuture(
-                    new IOException("entry %s is not in the log of %s".formatted(last, server)));
-        }
-        return CompletableFuture.runAsync(() -> {}, SOON)
-                .thenCompose(_ -> awaitFlush(log, last, reply, since));
-    }
-
-    private static boolean holds(RaftLog log, TermIndex last) {
-        // What was purged was applied, so it was committed, by a leader that had counted it.
-        return log.getFlushIndex() >= last.getIndex()
-                && (log.getStartIndex() > last.getIndex()
-                        || last.equals(log.getTermIndex(last.getIndex())));
     }
 }

@@ -1,14 +1,12 @@
 package io.trireme.store.ratis.rpc;
 
-import io.trireme.store.ratis.reflect.PrivateMember;
-
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.IOUtils;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The thread in which Ratis waits for a learner's election timeout. It has no use, since a learner
@@ -50,10 +48,11 @@ final class LearnerTimer {
 
     /** The thread that waits for a member's election timeout, if one runs. */
     static List<Thread> find(RaftServer.Division division) {
-        var timer =
-                (Optional<?>)
-                        PrivateMember.GET_FOLLOWER_STATE.call(
-                                PrivateMember.GET_ROLE.call(division));
-        return timer.map(Thread.class::cast).filter(Thread::isAlive).stream().toList();
+        ThreadGroup group = division.getThreadGroup();
+        // With room for threads that start meanwhile, which would otherwise hide others.
+        var threads = new Thread[2 * group.activeCount() + 16];
+        return Arrays.stream(threads, 0, group.enumerate(threads))
+                .filter(thread -> thread.getName().endsWith("-FollowerState"))
+                .toList();
     }
 }

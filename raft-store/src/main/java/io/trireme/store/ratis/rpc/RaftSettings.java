@@ -95,7 +95,8 @@ public final class RaftSettings {
         // A member that was stopped for long (a laptop's sleep, SIGSTOP) comes back by itself.
         RaftServerConfigKeys.Rpc.setSlownessTimeout(
                 properties, TimeDuration.valueOf(1, TimeUnit.HOURS));
-        RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(1, TimeUnit.HOURS));
+        RaftServerConfigKeys.setCloseThreshold(
+                properties, TimeDuration.valueOf(365, TimeUnit.DAYS));
         // Who is taken in has just started, or is busy with its copy of a large state.
         RaftServerConfigKeys.setStagingTimeout(
                 properties, millis(timeouts.request().toMillis() * 3));
@@ -112,26 +113,12 @@ public final class RaftSettings {
 
     private static void setLog(RaftProperties properties, StoreLimits limits) {
         var entry = SizeInBytes.valueOf(limits.entryBytesMax() + MESSAGE_OVERHEAD_BYTES);
-        var buffer = SizeInBytes.valueOf(limits.entryBytesMax() + 2L * MESSAGE_OVERHEAD_BYTES);
-        RaftServerConfigKeys.Log.setUseMemory(properties, false);
-        RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
-        RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
-        // One flush for all entries of a message, or a follower that lags could not catch up with a
-        // leader whose disk is as fast as its own.
-        RaftServerConfigKeys.Log.setForceSyncNum(properties, EntryBatch.ENTRIES_MAX);
         // Ratis 3.3 would chain appends, and take entries that come while others with the same
         // first index are pending for those, whatever their number and term: a follower would
         // acknowledge what it does not have, and the leader never send it again.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
-        RaftServerConfigKeys.Log.setCorruptionPolicy(
-                properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(8 * MEBI));
-        RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(MEBI));
-        RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
-        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(16 * MEBI));
-        RaftServerConfigKeys.Log.setWriteBufferSize(properties, buffer);
-        RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf(32 * MEBI));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, entry);
         RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf(32 * MEBI));
         RaftServerConfigKeys.Write.setElementLimit(properties, 1_024);

@@ -3,6 +3,7 @@ package io.trireme.store.ratis.rpc;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.trireme.store.ratis.files.Snapshots;
+import io.trireme.store.ratis.log.StoreLog;
 import io.trireme.store.ratis.rpc.AppendSchedule.Send;
 import io.trireme.store.ratis.statemachine.StoreStateMachine;
 import io.trireme.store.ratis.transport.Calls;
@@ -49,9 +50,6 @@ final class StoreLogAppender extends LogAppenderBase {
     private static final Duration WRITE_LIMIT = Duration.ofSeconds(30);
 
     private static final Duration CHECKPOINT_LIMIT = Duration.ofSeconds(10);
-
-    /** So many of the newest entries are in the log's cache, whatever their size. */
-    private static final int CACHED_ENTRIES = 2;
 
     private final RpcParts parts;
     private final SnapshotTransfer transfer;
@@ -372,7 +370,7 @@ final class StoreLogAppender extends LogAppenderBase {
      */
     private boolean keepsUp(long logEnd) {
         FollowerInfo follower = getFollower();
-        return follower.getMatchIndex() + CACHED_ENTRIES >= logEnd - 1
+        return follower.getMatchIndex() + StoreLog.CACHED_ENTRIES_MIN >= logEnd - 1
                 && follower.getNextIndex() > follower.getMatchIndex()
                 && !getLeaderState().isFollowerBootstrapping(follower);
     }

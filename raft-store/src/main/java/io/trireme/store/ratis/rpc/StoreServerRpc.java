@@ -55,7 +55,7 @@ final class StoreServerRpc implements RaftServerRpc {
 
     @Override
     public void start() {
-        var guard = new AppendGuard(server, limit.toMillis());
+        var guard = new AppendGuard(server, limit);
         var snapshots = new SnapshotReceiver(new SnapshotTarget(server, guard, parts.history()));
         try {
             listener =

@@ -12,14 +12,15 @@ import io.trireme.store.core.StateHead;
 import io.trireme.store.core.StateTransition;
 import io.trireme.store.core.VersionRow;
 import io.trireme.store.ratis.config.StoreConfig;
-import io.trireme.store.ratis.files.Closing;
-import io.trireme.store.ratis.files.DurableLog;
+import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.MemberRemovedException;
 import io.trireme.store.ratis.files.ReceivedSnapshot;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.leader.Followers;
-import io.trireme.store.ratis.leader.LogInternals;
 import io.trireme.store.ratis.leader.Replies;
+import io.trireme.store.ratis.log.LogDirectory;
+import io.trireme.store.ratis.log.LogInstallation;
+import io.trireme.store.ratis.log.StoreLog;
 import io.trireme.store.ratis.rows.Applied;
 import io.trireme.store.ratis.rows.EntryWrite;
 import io.trireme.store.ratis.rows.RocksRows;
@@ -72,6 +73,7 @@ public final class StoreStateMachine extends BaseStateMachine {
     private final Snapshots snapshots = new Snapshots();
     private final BackgroundWork background;
     private volatile RaftStorage storage;
+    private volatile RaftServer.Division division;
 
     public StoreStateMachine(
             StoreConfig config,
@@ -98,7 +100,12 @@ public final class StoreStateMachine extends BaseStateMachine {
                     this.storage = storage;
                     snapshots.init(storage);
                     recover();
-                    DurableLog.attach(server.getDivision(group), storage, onFault);
+                    division = server.getDivision(group);
+                    LogInstallation.install(
+                            division,
+                            new LogDirectory(storage.getStorageDir().getCurrentDir().toPath()),
+                            state.metrics(),
+                            onFault);
                 });
     }
 
@@ -246,7 +253,12 @@ public final class StoreStateMachine extends BaseStateMachine {
     @Override
     public void notifyConfigurationChanged(
             long term, long index, RaftConfigurationProto configuration) {
-        DurableLog.syncMembers(storage);
+        try {
+            // Ratis has just stored the members by a rename.
+            DataFolder.sync(storage.getStorageDir().getCurrentDir().toPath());
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot sync the list of members", e);
+        }
         onLeaderChange.run();
     }
 
@@ -316,7 +328,9 @@ public final class StoreStateMachine extends BaseStateMachine {
     @Override
     public void pause() {
         try {
-            ReceivedSnapshot.install(storage);
+            Path received = ReceivedSnapshot.checkpoint(storage);
+            StoreLog.of(division).prepareFor(Snapshots.entryOf(received));
+            ReceivedSnapshot.install(storage, received);
         } catch (IOException e) {
             var fault = new UncheckedIOException("cannot sync a received snapshot", e);
             onFault.accept(fault);
@@ -347,16 +361,7 @@ public final class StoreStateMachine extends BaseStateMachine {
 
     @Override
     public void close() throws IOException {
-        Closing.logged(this::stopCacheEviction);
         background.close();
         super.close();
-    }
-
-    /** Ratis closes the log right after the state machine, whatever stops the member. */
-    private void stopCacheEviction() throws IOException {
-        RaftServer server = getServer().getNow(null);
-        if (server != null) {
-            LogInternals.stopCacheEviction(server.getDivision(getGroupId()).getRaftLog());
-        }
     }
 }

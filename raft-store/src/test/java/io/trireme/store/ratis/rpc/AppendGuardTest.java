@@ -10,18 +10,19 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import io.trireme.store.ratis.log.LogDisk;
+import io.trireme.store.ratis.log.SimulatedLogDisk;
+import io.trireme.store.ratis.log.SimulatedLogDisk.Operation;
+
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.Uninterruptibles;
 import org.apache.ratis.util.LifeCycle.State;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,14 +32,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ForkJoinPool;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** A follower of Ratis, to which this test speaks as its leader. */
 @Timeout(60)
@@ -46,6 +50,15 @@ final class AppendGuardTest {
     @TempDir Path folder;
 
     private final CountDownLatch goOn = new CountDownLatch(1);
+    private final CountDownLatch stalled = new CountDownLatch(1);
+    private final SimulatedLogDisk disk = new SimulatedLogDisk();
+    private final TestFollower.Machine onSimulatedDisk =
+            new TestFollower.Machine() {
+                @Override
+                LogDisk disk(RaftStorage storage) {
+                    return disk;
+                }
+            };
     private TestFollower follower;
 
     @BeforeEach
@@ -60,13 +73,36 @@ final class AppendGuardTest {
     }
 
     @Test
+    void theThreadThatBringsEntriesSyncsThem() throws Exception {
+        AppendGuard guarded = startOnSimulatedDisk();
+        Set<Thread> writers = ConcurrentHashMap.newKeySet();
+        disk.beforeEach((operation, file) -> {
+            if (file.startsWith("log_")) {
+                writers.add(Thread.currentThread());
+            }
+        });
+
+        var reply = guarded.appendEntries(follower.entries(1, 1));
+
+        assertEquals(1, log().getFlushIndex());
+        assertEquals(Set.of(Thread.currentThread()), writers);
+        assertEquals(1, success(reply).getMatchIndex());
+    }
+
+    @Test
     void entriesSentAgainAreAcknowledgedWhenTheLogHoldsThem() throws Exception {
-        AppendGuard guarded = follower.start(follower.properties());
-        occupyCommonPool();
-        var first = guarded.appendEntries(follower.entries(1, 1));
-        var longer = guarded.appendEntries(follower.entries(1, 2));
+        AppendGuard guarded = startOnSimulatedDisk();
+        stallAt(Operation.SYNC);
+        var first = sendUntilItWaits(guarded, follower.entries(1, 1));
+        var again = follower.server().appendEntriesAsync(follower.entries(1, 1));
+        var longer = sendUntilItWaits(guarded, follower.entries(1, 2));
+
+        await().during(Duration.ofMillis(100)).until(() -> !again.isDone());
+        assertEquals(-1, log().getFlushIndex());
         goOn.countDown();
+
         assertEquals(1, success(first).getMatchIndex());
+        assertEquals(1, success(again).getMatchIndex());
         assertEquals(2, success(longer).getMatchIndex());
         assertEquals(TermIndex.valueOf(1, 2), log().getTermIndex(2));
         assertEquals(2, log().getFlushIndex());
@@ -74,10 +110,10 @@ final class AppendGuardTest {
 
     @Test
     void entriesOfALaterTermTakeThePlaceOfThoseThatWait() throws Exception {
-        AppendGuard guarded = follower.start(follower.properties());
-        occupyCommonPool();
-        var _ = guarded.appendEntries(follower.entries(1, 1));
-        var later = guarded.appendEntries(follower.entries(2, 4));
+        AppendGuard guarded = startOnSimulatedDisk();
+        stallAt(Operation.SYNC);
+        var _ = sendUntilItWaits(guarded, follower.entries(1, 1));
+        var later = sendUntilItWaits(guarded, follower.entries(2, 4));
         goOn.countDown();
         assertEquals(4, success(later).getMatchIndex());
         assertEquals(TermIndex.valueOf(2, 0), log().getTermIndex(0));
@@ -87,101 +123,80 @@ final class AppendGuardTest {
 
     @Test
     void entriesSentAgainAreNotAcknowledgedWhileThoseThatTheyReplaceAreOnDisk() throws Exception {
-        var cutOff = new CompletableFuture<Void>();
-        var slowToCut =
-                new BaseStateMachine() {
-                    @Override
-                    public CompletableFuture<Void> truncate(long index) {
-                        return cutOff;
-                    }
-                };
-        AppendGuard guarded = follower.build(follower.properties(), slowToCut);
-        follower.server().start();
+        AppendGuard guarded = startOnSimulatedDisk();
         success(guarded.appendEntries(follower.entries(1, 1)));
+        stallAt(Operation.DELETE);
 
-        var first = guarded.appendEntries(follower.entries(2, 1));
-        var again = guarded.appendEntries(follower.entries(2, 1));
-        success(follower.server().appendEntriesAsync(follower.entries(2, 1)));
-        boolean early = again.isDone();
-        cutOff.complete(null);
+        var first = sendUntilItWaits(guarded, follower.entries(2, 1));
+        var again = sendUntilItWaits(guarded, follower.entries(2, 1));
 
-        assertFalse(early, "acknowledged before it was written");
+        assertFalse(again.isDone(), "acknowledged before it was written");
+        assertEquals(-1, log().getFlushIndex());
+        goOn.countDown();
         assertEquals(1, success(first).getMatchIndex());
         assertEquals(1, success(again).getMatchIndex());
     }
 
     @Test
     void entriesThatWaitShareAFlushAndHoldUpNoneThatReplaceThem() throws Exception {
-        var disk = new CompletableFuture<Void>();
-        var flushes = new CopyOnWriteArrayList<Long>();
-        var slowDisk =
-                new BaseStateMachine() {
-                    @Override
-                    public CompletableFuture<Void> flush(long index) {
-                        flushes.add(index);
-                        return disk;
-                    }
-                };
-        AppendGuard guarded = follower.build(follower.properties(), slowDisk);
-        follower.server().start();
-        var _ = guarded.appendEntries(follower.entries(1, 0));
-        await().until(() -> !flushes.isEmpty());
-        var _ = guarded.appendEntries(follower.entries(1, 40));
-        var replacing = guarded.appendEntries(follower.entries(2, 9));
-        disk.complete(null);
+        AppendGuard guarded = startOnSimulatedDisk();
+        stallAt(Operation.SYNC);
+        var _ = sendUntilItWaits(guarded, follower.entries(1, 0));
+        var _ = sendUntilItWaits(guarded, follower.entries(1, 20));
+        var _ = sendUntilItWaits(guarded, follower.entries(1, 40));
+        var replacing = sendUntilItWaits(guarded, follower.entries(2, 9));
+        goOn.countDown();
 
         assertEquals(9, success(replacing).getMatchIndex());
-        assertEquals(List.of(0L, 40L, 9L), flushes);
+        assertEquals(
+                3,
+                LongStream.of(onSimulatedDisk.metrics.logSync().counts()).sum(),
+                "of 0, 1 to 40, and 0 to 9");
         assertEquals(9, log().getFlushIndex());
         assertEquals(12, success(guarded.appendEntries(follower.entries(2, 12))).getMatchIndex());
     }
 
     @Test
-    void entriesBehindASnapshotDoNotWaitForThoseThatItDropped() throws Exception {
-        var accepted =
-                success(
-                        follower.start(follower.properties())
-                                .appendEntries(follower.entries(1, 1)));
-        var installed =
-                InstallSnapshotReplyProto.newBuilder().setResult(InstallSnapshotResult.SUCCESS);
-        var answers = new HashMap<String, Object>();
-        answers.put("getDivision", follower.division());
-        answers.put("installSnapshot", installed.build());
-        var guarded = new AppendGuard(fake(RaftServer.class, answers), TestFollower.LIMIT_MILLIS);
-        answers.put("appendEntriesAsync", new CompletableFuture<>());
-        var _ = guarded.appendEntries(follower.entries(1, 1));
-        answers.put("appendEntriesAsync", CompletableFuture.completedFuture(accepted));
+    void heartbeatsAreAnsweredWhileTheDiskStalls() throws Exception {
+        AppendGuard guarded = startOnSimulatedDisk();
+        stallAt(Operation.SYNC);
+        var entries = sendUntilItWaits(guarded, follower.entries(1, 1));
 
-        var _ = guarded.installSnapshot(chunk(false));
-        var before = guarded.appendEntries(follower.entries(1, 1));
-        var _ = guarded.installSnapshot(chunk(true));
-        var behind = guarded.appendEntries(follower.entries(1, 1));
+        success(guarded.appendEntries(follower.entries(1, -1)));
 
-        assertFalse(before.isDone());
-        assertEquals(accepted, behind.getNow(null));
+        assertFalse(entries.isDone());
+        await().until(() -> onSimulatedDisk.metrics.logProgress().stallMillis() > 0);
     }
 
-    private static InstallSnapshotRequestProto chunk(boolean last) {
-        return InstallSnapshotRequestProto.newBuilder()
-                .setSnapshotChunk(SnapshotChunkProto.newBuilder().setDone(last))
-                .build();
-    }
-
-    /** Ratis' default, which the store does not use. */
+    /** Ratis does so with chained appends, its default, which the store does not use. */
     @Test
     void whatRatisAcknowledgesWithoutHavingItIsRefused() throws Exception {
-        var properties = follower.properties();
-        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, true);
-        AppendGuard guarded = follower.start(properties);
-        occupyCommonPool();
-        var first = guarded.appendEntries(follower.entries(1, 1));
-        var bare = follower.server().appendEntriesAsync(follower.entries(1, 2));
-        var longer = guarded.appendEntries(follower.entries(1, 2));
-        goOn.countDown();
-        success(first);
-        assertEquals(2, success(bare).getMatchIndex());
-        assertEquals(1, log().getLastEntryTermIndex().getIndex());
-        var refused = assertThrows(ExecutionException.class, longer::get);
+        var accepted = success(startOnSimulatedDisk().appendEntries(follower.entries(1, 1)));
+
+        assertRefused(acknowledging(accepted).appendEntries(follower.entries(1, 2)));
+    }
+
+    /** Ratis checked the term before the vote, and appended after it. */
+    @Test
+    void entriesThatALaterTermOvertookAreRefused() throws Exception {
+        AppendGuard guarded = startOnSimulatedDisk();
+        var accepted = success(guarded.appendEntries(follower.entries(1, 1)));
+        success(acknowledging(accepted).appendEntries(follower.entries(1, 1)));
+
+        success(guarded.appendEntries(follower.entries(2, -1)));
+
+        assertRefused(acknowledging(accepted).appendEntries(follower.entries(1, 1)));
+    }
+
+    private AppendGuard acknowledging(AppendEntriesReplyProto reply) throws IOException {
+        var answers = new HashMap<String, Object>();
+        answers.put("getDivision", follower.division());
+        answers.put("appendEntriesAsync", CompletableFuture.completedFuture(reply));
+        return new AppendGuard(fake(RaftServer.class, answers), TestFollower.LIMIT);
+    }
+
+    private static void assertRefused(CompletableFuture<AppendEntriesReplyProto> reply) {
+        var refused = assertThrows(ExecutionException.class, reply::get);
         assertInstanceOf(IOException.class, refused.getCause());
     }
 
@@ -189,7 +204,7 @@ final class AppendGuardTest {
     @Test
     void whatComesWhileTheMemberStartsIsRefused() throws Exception {
         var opening =
-                new BaseStateMachine() {
+                new TestFollower.Machine() {
                     @Override
                     public void initialize(RaftServer server, RaftGroupId id, RaftStorage storage)
                             throws IOException {
@@ -238,17 +253,44 @@ final class AppendGuardTest {
         return follower.division().getRaftLog();
     }
 
-    /** Until {@link #goOn}; what Ratis chains waits as long. */
-    private void occupyCommonPool() {
-        var pool = ForkJoinPool.commonPool();
-        for (int i = 0; i < pool.getParallelism(); i++) {
-            pool.execute(() -> {
-                try {
-                    goOn.await();
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                }
-            });
-        }
+    private AppendGuard startOnSimulatedDisk() throws IOException {
+        AppendGuard guarded = follower.build(follower.properties(), onSimulatedDisk);
+        follower.server().start();
+        return guarded;
+    }
+
+    /** Holds up that operation on a segment until {@link #goOn}. */
+    private void stallAt(Operation slow) {
+        disk.beforeEach((operation, file) -> {
+            if (operation == slow && file.startsWith("log_")) {
+                stalled.countDown();
+                Uninterruptibles.awaitUninterruptibly(goOn);
+            }
+        });
+    }
+
+    /**
+     * Sends entries as a connection of their own would, and returns when they wait for the disk.
+     */
+    private CompletableFuture<AppendEntriesReplyProto> sendUntilItWaits(
+            AppendGuard guarded, AppendEntriesRequestProto request) throws InterruptedException {
+        var reply = new CompletableFuture<CompletableFuture<AppendEntriesReplyProto>>();
+        Thread connection =
+                Thread.ofPlatform()
+                        .start(() -> {
+                            try {
+                                reply.complete(guarded.appendEntries(request));
+                            } catch (IOException | RuntimeException e) {
+                                reply.completeExceptionally(e);
+                            }
+                        });
+        stalled.await();
+        await().atMost(Duration.ofMinutes(1))
+                .until(() ->
+                        Stream.of(connection.getStackTrace())
+                                .anyMatch(frame ->
+                                        frame.getClassName().endsWith(".LogQueue")
+                                                && frame.getMethodName().equals("sync")));
+        return reply.thenCompose(answer -> answer);
     }
 }

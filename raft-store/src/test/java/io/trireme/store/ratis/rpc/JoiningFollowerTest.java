@@ -14,7 +14,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.NetUtils;
 import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.TimeDuration;
@@ -53,7 +52,7 @@ final class JoiningFollowerTest {
     void aLearnerBecomesAVoterThoughItsTimerWakesJustThen() throws Exception {
         beginAsLearner();
         var slowToHearOfALeader =
-                new BaseStateMachine() {
+                new TestFollower.Machine() {
                     // Ratis calls it under the member's monitor.
                     @Override
                     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {

@@ -12,6 +12,9 @@ import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DiskSpace;
 import io.trireme.store.ratis.history.HistoryGuard;
+import io.trireme.store.ratis.log.LogDirectory;
+import io.trireme.store.ratis.log.LogDisk;
+import io.trireme.store.ratis.log.LogInstallation;
 import io.trireme.store.ratis.metrics.StoreMetrics;
 
 import org.apache.ratis.conf.RaftProperties;
@@ -24,25 +27,26 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Assertions;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 
-/** The first of three members, of Ratis alone, to which a test speaks as its leader. */
+/** The first of three members, of Ratis and the log alone, to which a test speaks as its leader. */
 final class TestFollower implements AutoCloseable {
-    static final long LIMIT_MILLIS = 500;
+    static final Duration LIMIT = Duration.ofMillis(500);
     private static final ClientId CLIENT = ClientId.randomId();
 
     private final StoreConfig config;
@@ -55,6 +59,24 @@ final class TestFollower implements AutoCloseable {
         config = peers.config(peers.ids().getFirst());
         group = RaftSettings.group(config, Optional.empty());
         first = group;
+    }
+
+    /** A state machine that only installs the log. */
+    static class Machine extends BaseStateMachine {
+        final StoreMetrics metrics =
+                new StoreMetrics(new MetricRegistry(), () -> 0, () -> new DiskSpace(0, 0));
+
+        LogDisk disk(RaftStorage storage) {
+            return new LogDirectory(storage.getStorageDir().getCurrentDir().toPath());
+        }
+
+        @Override
+        public void initialize(RaftServer server, RaftGroupId id, RaftStorage storage)
+                throws IOException {
+            super.initialize(server, id, storage);
+            LogInstallation.install(
+                    server.getDivision(id), disk(storage), metrics, Assertions::fail);
+        }
     }
 
     StoreConfig config() {
@@ -79,13 +101,12 @@ final class TestFollower implements AutoCloseable {
     }
 
     AppendGuard start(RaftProperties properties) throws IOException {
-        AppendGuard guarded = build(properties, new BaseStateMachine());
+        AppendGuard guarded = build(properties, new Machine());
         server.start();
         return guarded;
     }
 
-    AppendGuard build(RaftProperties properties, StateMachine stateMachine) throws IOException {
-        var metrics = new StoreMetrics(new MetricRegistry(), () -> 0, () -> new DiskSpace(0, 0));
+    AppendGuard build(RaftProperties properties, Machine stateMachine) throws IOException {
         server =
                 RaftServer.newBuilder()
                         .setServerId(self().getId())
@@ -94,7 +115,7 @@ final class TestFollower implements AutoCloseable {
                         .setParameters(
                                 RpcParts.of(
                                                 config,
-                                                metrics,
+                                                stateMachine.metrics,
                                                 () -> ClusterVersion.CURRENT,
                                                 false,
                                                 new HistoryGuard(
@@ -105,7 +126,7 @@ final class TestFollower implements AutoCloseable {
                         .setOption(RaftStorage.StartupOption.FORMAT)
                         .setStateMachine(stateMachine)
                         .build();
-        return new AppendGuard(server, LIMIT_MILLIS);
+        return new AppendGuard(server, LIMIT);
     }
 
     RaftServer server() {

@@ -1,10 +1,13 @@
-package io.trireme.store.ratis.files;
+package io.trireme.store.ratis.log;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.files.Snapshots;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -144,7 +147,7 @@ final class RaftFilesTest {
     @Test
     void theMarksFormatIsStable() throws IOException {
         write(FlushMark.FILE, HexFormat.of().parseHex("000000000000126721a4846c"));
-        assertEquals(new FlushMark(4711), FlushMark.read(current));
+        assertEquals(new FlushMark(4711), FlushMark.read(new LogDirectory(current)));
     }
 
     /** Entries 0 to 4. The last three share a flush of six sectors, one for each bit. */
@@ -182,10 +185,10 @@ final class RaftFilesTest {
 
     private List<String> recover() throws IOException {
         check();
-        RaftFiles.recover(group);
+        var disk = new LogDirectory(current);
+        new LogRecovery(disk, Snapshots.newestIndex(group.resolve("sm")))
+                .recover((index, tail) -> TornTails.keep(group, index, tail));
         check();
-        return SegmentName.list(current).stream()
-                .map(segment -> segment.file().getFileName().toString())
-                .toList();
+        return SegmentName.list(disk).stream().map(SegmentName::file).toList();
     }
 }

@@ -1,32 +1,30 @@
-package io.trireme.store.ratis.files;
+package io.trireme.store.ratis.log;
+
+import io.trireme.store.ratis.files.Sectors;
 
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * A file of Ratis' log, read before Ratis reads it: eight bytes of header, then entries of a size
+ * The bytes of a log segment, in Ratis' format: eight bytes of header, then entries of a size
  * (seven bits a byte), that many bytes, and a CRC-32C of both; zeros to the end of the file.
  */
 final class LogSegmentFile {
-    private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
+    static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
     private static final int CHECKSUM_BYTES = Integer.BYTES;
 
     /** The first byte of every entry. */
     private static final byte TERM_TAG = 0x08;
 
-    private final Path path;
     private final byte[] bytes;
 
     /** After the last of the bytes that are not zero. */
@@ -35,34 +33,56 @@ final class LogSegmentFile {
     private int end = HEADER.length;
     private int lastStart = -1;
 
-    private LogSegmentFile(Path path, byte[] bytes) {
-        this.path = path;
+    LogSegmentFile(byte[] bytes) {
         this.bytes = bytes;
         int last = bytes.length;
         while (last > 0 && bytes[last - 1] == 0) {
             last--;
         }
         this.written = last;
-        for (int next = endOfEntry(end); next > 0; next = endOfEntry(end)) {
+        for (int next = endOfEntry(bytes, end); next > 0; next = endOfEntry(bytes, end)) {
             lastStart = end;
             end = next;
         }
     }
 
-    static LogSegmentFile read(Path path) throws IOException {
-        return new LogSegmentFile(path, Files.readAllBytes(path));
+    /** The bytes that an entry takes, with its size and checksum. */
+    static int sizeOf(LogEntryProto entry) {
+        return CodedOutputStream.computeMessageSizeNoTag(entry) + CHECKSUM_BYTES;
+    }
+
+    /** Writes an entry at the start of a buffer. */
+    static void encode(LogEntryProto entry, byte[] buffer) throws IOException {
+        var out = CodedOutputStream.newInstance(buffer);
+        out.writeMessageNoTag(entry);
+        int length = out.getTotalBytesWritten();
+        ByteBuffer.wrap(buffer).putInt(length, checksum(buffer, 0, length));
+    }
+
+    /** Reads the bytes of exactly one entry. */
+    static LogEntryProto decode(byte[] bytes) throws IOException {
+        if (endOfEntry(bytes, 0) != bytes.length) {
+            throw new IOException("the entry does not match its checksum");
+        }
+        return entry(bytes, 0);
+    }
+
+    private static int checksum(byte[] bytes, int from, int to) {
+        var crc = new CRC32C();
+        crc.update(bytes, from, to - from);
+        return (int) crc.getValue();
     }
 
     /** The index of the last good entry, or -1. */
     long lastIndex() throws IOException {
-        return lastStart < 0 ? -1 : entry(lastStart).getIndex();
+        return lastStart < 0 ? -1 : entry(bytes, lastStart).getIndex();
     }
 
     /** The good entries, in order. */
     List<LogEntryProto> entries() throws IOException {
         List<LogEntryProto> entries = new ArrayList<>();
-        for (int start = HEADER.length; start < end; start = endOfEntry(start)) {
-            entries.add(entry(start));
+        for (int start = HEADER.length; start < end; start = endOfEntry(bytes, start)) {
+            entries.add(entry(bytes, start));
         }
         return entries;
     }
@@ -80,7 +100,7 @@ final class LogSegmentFile {
         if (written <= end || !headerFits()) {
             return false;
         }
-        long entryEnd = size(end) <= 0 ? Long.MAX_VALUE : claimedEnd();
+        long entryEnd = size(bytes, end) <= 0 ? Long.MAX_VALUE : claimedEnd();
         boolean unfinished = written <= entryEnd - CHECKSUM_BYTES || entryEnd > bytes.length;
         return unfinished && !wholeWithAnotherSize() && !entryFollows();
     }
@@ -102,7 +122,7 @@ final class LogSegmentFile {
 
     /** The end of the first bad entry, by its own size. */
     private long claimedEnd() {
-        long size = size(end);
+        long size = size(bytes, end);
         return end + sizeBytes(size) + size + CHECKSUM_BYTES;
     }
 
@@ -111,35 +131,31 @@ final class LogSegmentFile {
         return Arrays.copyOfRange(bytes, end, written);
     }
 
-    /** Cuts the torn end off. */
-    void cut() throws IOException {
-        try (var file = FileChannel.open(path, StandardOpenOption.WRITE)) {
-            file.truncate(end);
-            file.force(true);
-        }
-    }
-
     private boolean headerFits() {
         return bytes.length >= HEADER.length
                 && Arrays.equals(bytes, 0, HEADER.length, HEADER, 0, HEADER.length);
     }
 
     /** Where the entry that begins here ends, or -1 if it is not whole and right. */
-    private int endOfEntry(int start) {
-        long size = size(start);
+    private static int endOfEntry(byte[] bytes, int start) {
+        long size = size(bytes, start);
         long checksumAt = start + sizeBytes(size) + size;
         if (size <= 0 || checksumAt + CHECKSUM_BYTES > bytes.length) {
             return -1;
         }
-        var crc = new CRC32C();
-        crc.update(bytes, start, (int) checksumAt - start);
-        boolean right = (int) crc.getValue() == ByteBuffer.wrap(bytes).getInt((int) checksumAt);
+        boolean right =
+                checksum(bytes, start, (int) checksumAt)
+                        == ByteBuffer.wrap(bytes).getInt((int) checksumAt);
         return right ? (int) checksumAt + CHECKSUM_BYTES : -1;
     }
 
-    private LogEntryProto entry(int start) throws InvalidProtocolBufferException {
-        long size = size(start);
-        return LogEntryProto.parseFrom(ByteBuffer.wrap(bytes, start + sizeBytes(size), (int) size));
+    private static LogEntryProto entry(byte[] bytes, int start) throws IOException {
+        long size = size(bytes, start);
+        var in =
+                UnsafeByteOperations.unsafeWrap(bytes, start + sizeBytes(size), (int) size)
+                        .newCodedInput();
+        in.enableAliasing(true);
+        return LogEntryProto.parseFrom(in);
     }
 
     /** Only the size of the last entry was damaged: it may have been acknowledged. */
@@ -164,8 +180,8 @@ final class LogSegmentFile {
     private boolean entryFollows() {
         for (int start = end + 1; start < written; start++) {
             // The tag spares most checksums, which for a large entry would take many seconds.
-            int tagAt = start + sizeBytes(size(start));
-            if (tagAt < written && bytes[tagAt] == TERM_TAG && endOfEntry(start) > 0) {
+            int tagAt = start + sizeBytes(size(bytes, start));
+            if (tagAt < written && bytes[tagAt] == TERM_TAG && endOfEntry(bytes, start) > 0) {
                 return true;
             }
         }
@@ -173,7 +189,7 @@ final class LogSegmentFile {
     }
 
     /** The size that stands here, or -1. */
-    private long size(int start) {
+    private static long size(byte[] bytes, int start) {
         long value = 0;
         for (int i = 0; i < 5 && start + i < bytes.length; i++) {
             value |= (long) (bytes[start + i] & 0x7f) << (7 * i);
@@ -185,18 +201,14 @@ final class LogSegmentFile {
     }
 
     private static int sizeBytes(long size) {
-        return encodeSize(Math.max(0, size)).length;
+        return CodedOutputStream.computeUInt64SizeNoTag(Math.max(0, size));
     }
 
-    private static byte[] encodeSize(long size) {
-        byte[] encoded = new byte[10];
-        int length = 0;
-        long rest = size;
-        while (rest > 0x7f) {
-            encoded[length++] = (byte) (rest | 0x80);
-            rest >>>= 7;
+    private static byte[] encodeSize(int size) {
+        byte[] encoded = new byte[sizeBytes(size)];
+        for (int i = 0; i < encoded.length; i++) {
+            encoded[i] = (byte) (size >>> 7 * i & 0x7f | (i + 1 < encoded.length ? 0x80 : 0));
         }
-        encoded[length++] = (byte) rest;
-        return Arrays.copyOf(encoded, length);
+        return encoded;
     }
 }

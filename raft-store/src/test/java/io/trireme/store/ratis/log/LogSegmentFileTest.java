@@ -1,46 +1,44 @@
-package io.trireme.store.ratis.files;
+package io.trireme.store.ratis.log;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.IntFunction;
 import java.util.zip.CRC32C;
 
 /** What a crash may leave at the end of a file of the log, and what it may not. */
 public class LogSegmentFileTest {
-    @TempDir Path folder;
-
     @Test
     void anEntryThatIsCutAnywhereBeforeItsChecksumIsTorn() throws IOException {
         byte[] whole = entries(3);
         int last = startOfLast(whole);
         for (int cut = last + 1; cut < whole.length - 4; cut++) {
             // The zeros that Ratis allocates ahead, or the end of the file.
-            LogSegmentFile zeros = read(Arrays.copyOf(Arrays.copyOf(whole, cut), 4_000));
+            LogSegmentFile zeros =
+                    new LogSegmentFile(Arrays.copyOf(Arrays.copyOf(whole, cut), 4_000));
             assertTrue(zeros.torn(), "cut at " + cut);
             assertEquals(2, zeros.lastIndex());
-            assertTrue(read(Arrays.copyOf(whole, cut)).torn(), "cut at " + cut);
+            assertTrue(new LogSegmentFile(Arrays.copyOf(whole, cut)).torn(), "cut at " + cut);
         }
     }
 
     @Test
     void aWholeFileIsNotTorn() throws IOException {
         byte[] whole = entries(3);
-        assertFalse(read(whole).torn());
-        assertFalse(read(Arrays.copyOf(whole, 4_000)).torn());
-        assertEquals(3, read(whole).lastIndex());
+        assertFalse(new LogSegmentFile(whole).torn());
+        assertFalse(new LogSegmentFile(Arrays.copyOf(whole, 4_000)).torn());
+        assertEquals(3, new LogSegmentFile(whole).lastIndex());
     }
 
     @Test
@@ -51,22 +49,24 @@ public class LogSegmentFileTest {
             for (int bit = 0; bit < 8; bit++) {
                 byte[] damaged = whole.clone();
                 damaged[position] ^= (byte) (1 << bit);
-                assertFalse(read(damaged).torn(), "bit " + bit + " of byte " + position);
+                assertFalse(
+                        new LogSegmentFile(damaged).torn(), "bit " + bit + " of byte " + position);
             }
         }
     }
 
     @Test
-    void cuttingLeavesTheEntriesBefore() throws IOException {
-        byte[] whole = entries(3);
-        int last = startOfLast(whole);
-        Path file = Files.write(folder.resolve("log"), Arrays.copyOf(whole, last + 20));
-        LogSegmentFile.read(file).cut();
-        assertEquals(last, Files.size(file));
-    }
+    void anEntryIsReadBackOnlyIfItMatchesItsChecksum() throws IOException {
+        byte[] whole = entries(1);
+        LogEntryProto entry = new LogSegmentFile(whole).entries().getFirst();
+        var bytes = new byte[LogSegmentFile.sizeOf(entry)];
 
-    private LogSegmentFile read(byte[] bytes) throws IOException {
-        return LogSegmentFile.read(Files.write(folder.resolve("log"), bytes));
+        LogSegmentFile.encode(entry, bytes);
+
+        assertArrayEquals(Arrays.copyOfRange(whole, 8, whole.length), bytes);
+        assertEquals(entry, LogSegmentFile.decode(bytes));
+        bytes[20] ^= 1;
+        assertThrows(IOException.class, () -> LogSegmentFile.decode(bytes));
     }
 
     private static byte[] entries(int count) throws IOException {

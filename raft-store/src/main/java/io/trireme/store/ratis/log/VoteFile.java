@@ -1,4 +1,4 @@
-package io.trireme.store.ratis.files;
+package io.trireme.store.ratis.log;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,8 @@
-package io.trireme.store.ratis.files;
+package io.trireme.store.ratis.log;
+
+import io.trireme.store.ratis.files.Closing;
+import io.trireme.store.ratis.files.DataFolder;
+import io.trireme.store.ratis.files.DataFolderException;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;

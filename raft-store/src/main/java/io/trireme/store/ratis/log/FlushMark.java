@@ -1,9 +1,7 @@
-package io.trireme.store.ratis.files;
+package io.trireme.store.ratis.log;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
@@ -17,17 +15,16 @@ record FlushMark(long index) {
     /** The log was written by a release that keeps no mark, or the mark is unreadable. */
     static final FlushMark UNKNOWN = new FlushMark(-2);
 
-    /** Ratis is removing a suffix that conflicts with the leader's log. */
+    /** The log is losing a suffix that conflicts with the leader's log. */
     static final FlushMark TRUNCATING = new FlushMark(-3);
 
     private static final int BYTES = Long.BYTES + Integer.BYTES;
 
-    static FlushMark read(Path logDirectory) throws IOException {
-        Path file = logDirectory.resolve(FILE);
-        if (Files.notExists(file) || Files.size(file) != BYTES) {
+    static FlushMark read(LogDisk disk) throws IOException {
+        byte[] bytes = disk.names().contains(FILE) ? disk.read(FILE) : new byte[0];
+        if (bytes.length != BYTES) {
             return UNKNOWN;
         }
-        byte[] bytes = Files.readAllBytes(file);
         var mark = new FlushMark(ByteBuffer.wrap(bytes).getLong());
         return Arrays.equals(bytes, mark.encode()) ? mark : UNKNOWN;
     }

@@ -1,4 +1,6 @@
-package io.trireme.store.ratis.files;
+package io.trireme.store.ratis.log;
+
+import io.trireme.store.ratis.files.DataFolder;
 
 import java.io.IOException;
 import java.nio.file.Files;
