@@ -24,7 +24,6 @@ import io.trireme.store.ratis.files.DamagedData;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.RepairRecord;
-import io.trireme.store.ratis.files.ReplacedClusterIds;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -211,7 +210,8 @@ final class RecoverIT {
                         RepairRecord.Stage.SETTING_ASIDE, Instant.EPOCH, member, 0, List.of());
         new DamagedData(DataFolder.existing(config().dataDir()), repair).setAside();
 
-        assertEquals(replaced, ReplacedClusterIds.read(config().dataDir()));
+        assertEquals(
+                replaced, DataFolder.existing(config().dataDir()).record().replacedClusterIds());
     }
 
     @Test

@@ -15,6 +15,9 @@ public record ClusterVersion(int value) implements Comparable<ClusterVersion> {
     /** An add-on's objects may be handed over to a Helm release. */
     public static final ClusterVersion HELM_HANDOVER = new ClusterVersion(4);
 
+    /** A data directory has one member record in place of its marker files. */
+    public static final ClusterVersion MEMBER_RECORD = new ClusterVersion(4);
+
     /**
      * The lowest version that this build runs at. A store raises older data to it before it serves
      * a write or a linearizable read.

@@ -17,12 +17,14 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Three servers for all tests of a class. A failed test leaves their logs behind. */
 final class FaultCluster implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
@@ -170,13 +172,27 @@ final class FaultCluster implements BeforeAllCallback, AfterEachCallback, AfterA
     }
 
     void awaitRepairRecord(String server, String start) {
-        Path record = cluster.data(server).resolve("repair");
         await().atMost(REPAIR_LIMIT)
                 .pollInterval(Duration.ofMillis(10))
                 .failFast(server + " exited", () -> !cluster.isRunning(server))
-                .until(() ->
-                        Files.exists(record)
-                                && Files.readString(record).matches("(?s)" + start + ".*"));
+                .until(() -> mark(cluster.data(server), "repair").matches("(?s)" + start + ".*"));
+    }
+
+    /**
+     * The text of a mark in a member's record, or nothing. It is a file of its own until an empty
+     * member has learned the cluster's version.
+     */
+    static String mark(Path data, String name) throws IOException {
+        try {
+            return Files.exists(data.resolve(name))
+                    ? Files.readString(data.resolve(name))
+                    : Files.readAllLines(data.resolve("member")).stream()
+                            .filter(line -> line.startsWith(name + " "))
+                            .map(line -> line.substring(name.length() + 1) + "\n")
+                            .collect(Collectors.joining());
+        } catch (NoSuchFileException _) {
+            return ""; // The directory is empty, or its marks are being converted.
+        }
     }
 
     /** Reads the record beside the data directory, which a wipe or a power cut does not reach. */

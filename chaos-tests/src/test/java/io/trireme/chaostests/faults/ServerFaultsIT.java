@@ -202,7 +202,8 @@ final class ServerFaultsIT {
     void wipedServerThatStartsBeforeItsPeersIsRepaired() throws Exception {
         servers.allowRepairs();
         String victim = "server-3";
-        await().atMost(LIMIT).until(() -> Files.exists(cluster.data(victim).resolve("enrolled")));
+        await().atMost(LIMIT)
+                .until(() -> !FaultCluster.mark(cluster.data(victim), "enrolled").isEmpty());
         cluster.kill(victim);
         cluster.wipe(victim);
         for (String other : cluster.others(victim)) {

@@ -15,7 +15,6 @@ import io.trireme.operations.status.ClusterStatus;
 import io.trireme.operations.status.ServerStatus;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
-import io.trireme.store.ratis.files.Enrollment;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -103,7 +102,7 @@ public record LocalProblems(ServerConfig server) {
         try {
             return Files.notExists(data)
                     || (Files.isReadable(data) && !MachineFiles.hasContent(data))
-                    || Enrollment.isUnused(DataFolder.existing(data));
+                    || DataFolder.existing(data).isUnused();
         } catch (IOException | DataFolderException _) {
             // The directory is damaged, which the server reports, or closed to this user.
             return false;

@@ -13,7 +13,6 @@ import io.trireme.store.ratis.SurvivingMember;
 import io.trireme.store.ratis.files.DamagedData;
 import io.trireme.store.ratis.files.DataDisk;
 import io.trireme.store.ratis.files.DataFolder;
-import io.trireme.store.ratis.files.ReplacedClusterIds;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,9 +74,11 @@ public record StoreReplacement(ServerConfig recovered) {
                     StoreSettings.of(recovered).withDataFolder(built()),
                     backup,
                     new Revision(summary.revision().value() + revisionGap));
-            var replaced = new ArrayList<>(ReplacedClusterIds.read(recovered.dataDir()));
+            var replaced =
+                    new ArrayList<>(
+                            DataFolder.existing(recovered.dataDir()).record().replacedClusterIds());
             replaced.add(summary.origin().clusterId());
-            ReplacedClusterIds.record(DataFolder.existing(built()), replaced);
+            DataFolder.existing(built()).update(record -> record.replacing(replaced));
             Files.delete(backup);
             try (var files = Files.walk(work())) {
                 for (Path file : files.toList()) {

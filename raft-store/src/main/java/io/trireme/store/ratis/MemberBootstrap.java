@@ -3,12 +3,13 @@ package io.trireme.store.ratis;
 import io.trireme.store.StoreException;
 import io.trireme.store.core.Command;
 import io.trireme.store.core.CommandOutcome;
+import io.trireme.store.ratis.StartPlan.Cluster;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.Enrollment;
+import io.trireme.store.ratis.files.MemberRecord;
 import io.trireme.store.ratis.files.MemberRefusedException;
 import io.trireme.store.ratis.files.RepairRecord;
-import io.trireme.store.ratis.files.StoreMissingException;
 import io.trireme.store.ratis.leader.LeaderSignal;
 import io.trireme.store.ratis.membership.Admission;
 
@@ -16,6 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -41,18 +43,7 @@ final class MemberBootstrap implements AutoCloseable {
     /** An operator is told again what an empty member waits for. */
     private static final long TOLD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /**
-     * A member that must not found its cluster waits so many rounds for a peer with data. Meanwhile
-     * the other empty members see it, so they stop too.
-     */
-    private static final int EMPTY_ROUNDS_MAX = 100;
-
-    /** The embedding program's knowledge of the cluster, from outside the data directory. */
-    enum Cluster {
-        MAY_BE_NEW,
-        EXISTS
-    }
-
+    private final MemberStart start;
     private final StoreConfig config;
     private final Cluster cluster;
     private final RaftMember member;
@@ -62,12 +53,13 @@ final class MemberBootstrap implements AutoCloseable {
     private final Thread thread;
 
     private MemberBootstrap(
-            StoreConfig config,
+            MemberStart start,
             Cluster cluster,
             RaftMember member,
             Function<Command, CommandOutcome> proposer,
             Consumer<Throwable> onFault) {
-        this.config = config;
+        this.start = start;
+        this.config = start.config();
         this.cluster = cluster;
         this.member = member;
         this.proposer = proposer;
@@ -82,25 +74,25 @@ final class MemberBootstrap implements AutoCloseable {
      * @param onFault is told if the group does not count on this member's folder
      */
     static MemberBootstrap start(
-            StoreConfig config,
+            MemberStart start,
             Cluster cluster,
             RaftMember member,
             Function<Command, CommandOutcome> proposer,
             Consumer<Throwable> onFault) {
-        var participation = new MemberBootstrap(config, cluster, member, proposer, onFault);
+        var participation = new MemberBootstrap(start, cluster, member, proposer, onFault);
         participation.thread.start();
         return participation;
     }
 
     private void run() {
         try {
-            DataFolder folder = DataFolder.existing(config.dataFolder());
+            DataFolder folder = start.folder();
             Optional<RepairRecord> repair =
-                    RepairRecord.find(folder)
+                    folder.record()
+                            .repair()
                             .filter(found -> found.stage() != RepairRecord.Stage.DONE);
             if (repair.isPresent()) {
-                new Rejoin(config, folder, closed)
-                        .run(repair.get(), () -> isEnrolled(member.enrollment()));
+                new Rejoin(config, folder, closed).run(repair.get(), this::isEnrolled);
             } else if (admitted()) {
                 enroll();
             }
@@ -113,7 +105,7 @@ final class MemberBootstrap implements AutoCloseable {
         }
     }
 
-    /** Asks until it is known; false when this is closed or the member was refused. */
+    /** Asks until it is known; false when this is closed. */
     private boolean admitted() throws InterruptedException, IOException {
         Optional<Admission> asked = member.admission();
         if (asked.isEmpty()) {
@@ -121,42 +113,19 @@ final class MemberBootstrap implements AutoCloseable {
         }
         long told = System.nanoTime();
         Admission admission = asked.get();
-        int emptyRounds = 0;
+        MemberRecord record = start.folder().record();
         do {
-            Admission.Answer answer = admission.ask();
-            if (admission.seesData()) {
-                emptyRounds = 0;
-            } else if (emptyRounds > 0 || answer == Admission.Answer.FOUNDS) {
-                emptyRounds++;
+            var plan = StartPlan.of(record, config, cluster, new StartPlan.Asked(admission.ask()));
+            if (plan instanceof StartPlan.Refuse(var reason)) {
+                throw reason;
             }
-            if (emptyRounds > EMPTY_ROUNDS_MAX) {
-                throw new StoreMissingException(config);
+            if (plan instanceof StartPlan.Found || plan instanceof StartPlan.Join) {
+                member.join();
+                return true;
             }
-            switch (answer) {
-                case FOUNDS -> {
-                    if (cluster == Cluster.MAY_BE_NEW) {
-                        member.join();
-                        return true;
-                    }
-                }
-                case ADMITTED -> {
-                    member.join();
-                    return true;
-                }
-                case LOST -> {
-                    onFault.accept(refused("its data is lost: it was a member before", true));
-                    return false;
-                }
-                case REMOVED -> {
-                    onFault.accept(refused("the cluster is running without it", false));
-                    return false;
-                }
-                case UNKNOWN -> {
-                    if (System.nanoTime() - told > TOLD_NANOS) {
-                        told = System.nanoTime();
-                        tell(admission);
-                    }
-                }
+            if (System.nanoTime() - told > TOLD_NANOS) {
+                told = System.nanoTime();
+                tell(admission);
             }
         } while (!closed.await(ROUND_MILLIS, TimeUnit.MILLISECONDS));
         return false;
@@ -182,19 +151,12 @@ final class MemberBootstrap implements AutoCloseable {
                                                 : "data directory is empty; waiting for a peer before bootstrapping"));
     }
 
-    private MemberRefusedException refused(String why, boolean dataLost) {
-        return new MemberRefusedException(
-                "member %s has an empty data directory (%s), and %s; remove it from the cluster if it is still a member, start it with join: true, and add it again"
-                        .formatted(config.self(), config.dataFolder(), why),
-                dataLost);
-    }
-
     private void enroll() throws InterruptedException {
         LeaderSignal signal = member.channel().signal();
         while (closed.getCount() > 0) {
             long seen = signal.changes();
             // Also at later starts: the member may have been replaced while this one was stopped.
-            if (isEnrolled(member.enrollment())) {
+            if (isEnrolled()) {
                 return;
             }
             signal.await(seen, TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
@@ -202,7 +164,8 @@ final class MemberBootstrap implements AutoCloseable {
     }
 
     /** Tries once; also true if there is nothing more to try. */
-    private boolean isEnrolled(Enrollment enrollment) {
+    private boolean isEnrolled() {
+        Enrollment enrollment = start.enrollment();
         try {
             if (member.channel().leader().isEmpty()) {
                 return false;
@@ -210,7 +173,7 @@ final class MemberBootstrap implements AutoCloseable {
             if (proposer.apply(enrollment.command(config.self()))
                     instanceof CommandOutcome.Enrolled(boolean accepted)) {
                 if (accepted) {
-                    member.enrolled();
+                    start.folder().update(record -> record.enrolled(enrollment));
                 } else {
                     onFault.accept(
                             new MemberRefusedException(
@@ -220,7 +183,7 @@ final class MemberBootstrap implements AutoCloseable {
                 return true;
             }
             return false;
-        } catch (IOException | StoreException e) {
+        } catch (IOException | UncheckedIOException | StoreException e) {
             LOG.atDebug().setCause(e).log("member is not enrolled yet; retrying");
             return false;
         }

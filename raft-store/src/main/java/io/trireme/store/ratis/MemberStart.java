@@ -2,12 +2,14 @@ package io.trireme.store.ratis;
 
 import static java.util.stream.Collectors.toSet;
 
+import io.trireme.store.ratis.StartPlan.Cluster;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.Enrollment;
+import io.trireme.store.ratis.files.MemberRecord;
+import io.trireme.store.ratis.files.MemberRecord.Mark;
 import io.trireme.store.ratis.files.MemberStartException;
-import io.trireme.store.ratis.files.RepairRecord;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.files.StartFailure;
 import io.trireme.store.ratis.files.StoredPeers;
@@ -21,20 +23,25 @@ import io.trireme.store.ratis.transport.PeerProtocol;
 
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What a member begins with, found before RocksDB or Ratis open its files: both write as they do,
- * and a folder that is refused must stay as it is.
+ * The verified files that a member begins with. They are found before RocksDB or Ratis open them:
+ * both write as they do, and a directory that is refused must stay as it is.
  *
  * @param log Ratis' folder of the group
  * @param hasLog whether that is there
+ * @param waits whether the member is in no group until its peers have said that it is new
  */
 record MemberStart(
         StoreConfig config,
@@ -42,10 +49,75 @@ record MemberStart(
         Enrollment enrollment,
         RaftGroup group,
         Path log,
-        boolean hasLog) {
+        boolean hasLog,
+        boolean waits) {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberStart.class);
 
     static final String REMEDY =
             "; replace this member (trireme store member --help), or restore a backup";
+
+    /**
+     * Follows the {@link StartPlan} until the member can open its files, which may be those of a
+     * repair.
+     *
+     * @throws DataFolderException if the data can be neither served nor repaired
+     * @throws MemberStartException if the address is in use, or an interrupted repair cannot
+     *     continue yet
+     */
+    static MemberStart prepare(StoreConfig config, Cluster cluster, InstantSource clock) {
+        DataFolder folder = DataFolder.open(config);
+        try (var repair = new SelfRepair(config, folder, clock)) {
+            return prepare(config, cluster, folder, repair);
+        } catch (IOException | UncheckedIOException e) {
+            throw new DataFolderException(
+                    "data directory " + config.dataFolder() + " cannot be used: " + e, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new MemberStartException("the start was interrupted", e);
+        }
+    }
+
+    private static MemberStart prepare(
+            StoreConfig config, Cluster cluster, DataFolder folder, SelfRepair repair)
+            throws IOException, InterruptedException {
+        StartPlan.Finding finding = new StartPlan.Nothing();
+        MemberStart start = null;
+        while (true) {
+            switch (StartPlan.of(folder.record(), config, cluster, finding)) {
+                case StartPlan.CheckFiles _ -> {
+                    try {
+                        start = inspect(config, folder);
+                        finding = new StartPlan.Whole(start.hasLog, false);
+                    } catch (DataFolderException damage) {
+                        finding = new StartPlan.Fault(damage);
+                    }
+                }
+                case StartPlan.CompareWithPeers _ -> finding = repair.compareWithPeers(start);
+                case StartPlan.Repair plan -> {
+                    return inspect(repair.run(plan), folder);
+                }
+                case StartPlan.Refuse(var reason) -> throw reason;
+                case StartPlan.AwaitAdmission _ -> {
+                    return start.accepted(true);
+                }
+                case StartPlan.Found _, StartPlan.Join _, StartPlan.Run _ -> {
+                    return start.accepted(false);
+                }
+            }
+        }
+    }
+
+    /** The data is usable, so a later start must not resume a repair that has moved none of it. */
+    private MemberStart accepted(boolean waiting) {
+        folder.update(record ->
+                record.interruptedRepair().isPresent() ? record.without(Mark.REPAIR) : record);
+        return new MemberStart(config, folder, enrollment, group, log, hasLog, waiting);
+    }
+
+    /** Records that Ratis' files are there. */
+    void takePart() {
+        folder.update(record -> record.with(enrollment.takingPart()));
+    }
 
     /**
      * Checks state, newest checkpoint, vote and log.
@@ -54,18 +126,25 @@ record MemberStart(
      *     runs on them
      * @throws MemberStartException if the member's address is in use
      */
-    static MemberStart inspect(StoreConfig config, DataFolder folder) {
+    private static MemberStart inspect(StoreConfig config, DataFolder folder) {
         Path log = logOf(config, folder);
         boolean hasLog = RaftFiles.exist(log);
         // The files of a member that runs would look damaged.
         try (var _ = hasLog ? LogLock.take(folder, log) : null) {
             StartFailure.requireFree(config);
             RaftGroup group = RaftSettings.group(config, storedMembers(config, folder));
-            var enrollment = Enrollment.of(folder, config.joins(), hasLog);
-            var start = new MemberStart(config, folder, enrollment, group, log, hasLog);
+            var enrollment = Enrollment.of(folder.record(), config.joins(), hasLog);
+            folder.update(record -> record.with(enrollment));
+            if (config.joins() && !enrollment.joins()) {
+                // Decision 0009: an empty folder would take this one's place, and nobody be asked.
+                LOG.atWarn()
+                        .addKeyValue("folder", folder)
+                        .log("member has joined; remove `join: true` from server.yaml");
+            }
+            var start = new MemberStart(config, folder, enrollment, group, log, hasLog, false);
             start.requireWhole();
             if (!hasLog && !config.joins()) {
-                folder.markFounder();
+                folder.update(MemberRecord::asFounder);
             }
             return start;
         } catch (IOException e) {
@@ -85,7 +164,7 @@ record MemberStart(
                 stored.isPresent()
                         && stored.get().stream()
                                 .noneMatch(peer -> peer.getId().toString().equals(config.self()));
-        return omitted && Enrollment.wasAccepted(folder)
+        return omitted && folder.record().isEnrolled()
                 ? RaftFiles.findLastConfiguration(log).map(StoredPeers::peers).or(() -> stored)
                 : stored;
     }
@@ -108,7 +187,7 @@ record MemberStart(
 
     /** Whether the member waits for an operator to add it. */
     boolean awaitsOperator() {
-        return enrollment.joins() && RepairRecord.find(folder).isEmpty();
+        return enrollment.joins() && folder.record().repair().isEmpty();
     }
 
     private void requireWhole() throws IOException {
@@ -126,18 +205,6 @@ record MemberStart(
         } catch (DataFolderException e) {
             throw new DataFolderException(e.getMessage() + REMEDY, e);
         }
-    }
-
-    /**
-     * Whether it is in no group until its peers have said that it is new. One that is alone has
-     * nobody to ask, one that joins is asked for.
-     */
-    boolean waits() {
-        return !hasLog && !config.joins() && config.peers().size() > 1;
-    }
-
-    boolean foundsAlone() {
-        return !hasLog && !config.joins() && !waits();
     }
 
     /** Who may have got this member's vote, as far as is known. */

@@ -10,7 +10,6 @@ import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreTimeouts;
 import io.trireme.store.ratis.files.Closing;
 import io.trireme.store.ratis.files.DataFolder;
-import io.trireme.store.ratis.files.Enrollment;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.files.StartFailure;
 import io.trireme.store.ratis.history.HistoryGuard;
@@ -137,7 +136,7 @@ final class RaftMember implements AutoCloseable {
                         config,
                         storeMetrics,
                         () -> folder.clusterVersion().orOldest(),
-                        folder.isFounder(),
+                        folder.record().isFounder(),
                         histories);
         AutoCloseable metrics = RatisMetrics.attach(config.self(), storeMetrics);
         Runnable changed =
@@ -163,7 +162,7 @@ final class RaftMember implements AutoCloseable {
                             .build();
             server.start();
             if (!start.hasLog() && !start.waits()) {
-                start.enrollment().keepTakingPart(folder);
+                start.takePart();
             }
             if (start.awaitsOperator()) {
                 LOG.atInfo()
@@ -179,16 +178,6 @@ final class RaftMember implements AutoCloseable {
             Closing.after(e, metrics);
             throw StartFailure.explain(config, folder, e);
         }
-    }
-
-    /** How the group knows this member's folder. */
-    Enrollment enrollment() {
-        return start.enrollment();
-    }
-
-    /** The group has accepted {@link #enrollment}. */
-    void enrolled() throws IOException {
-        start.enrollment().keepKnown(start.folder());
     }
 
     /** For a member that is in no group yet: who asks whether it may be. */
@@ -214,7 +203,7 @@ final class RaftMember implements AutoCloseable {
             if (!reply.isSuccess()) {
                 throw StartFailure.explain(start.config(), start.folder(), reply.getException());
             }
-            start.enrollment().keepTakingPart(start.folder());
+            start.takePart();
             own.joined();
             channel.signal().signal();
             LOG.atInfo().addKeyValue("member", server.getId()).log("Raft member started");

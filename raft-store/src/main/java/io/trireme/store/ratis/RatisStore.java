@@ -45,7 +45,7 @@ import io.trireme.store.core.StateHash;
 import io.trireme.store.core.StateHead;
 import io.trireme.store.core.StateReader;
 import io.trireme.store.health.Health;
-import io.trireme.store.ratis.MemberBootstrap.Cluster;
+import io.trireme.store.ratis.StartPlan.Cluster;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.Closing;
 import io.trireme.store.ratis.files.DataDisk;
@@ -165,10 +165,7 @@ public final class RatisStore implements Store {
 
     private static RatisStore open(
             StoreConfig config, DataDisk disk, MetricRegistry metrics, Cluster cluster) {
-        var start = SelfRepair.prepare(config, InstantSource.system());
-        if (cluster == Cluster.EXISTS && start.foundsAlone()) {
-            throw new StoreMissingException(config);
-        }
+        var start = MemberStart.prepare(config, cluster, InstantSource.system());
         DataFolder folder = start.folder();
         RocksRows rows = RocksRows.open(folder.state(), folder.library(), config.limits());
         try {
@@ -203,7 +200,8 @@ public final class RatisStore implements Store {
                         config.limits().watchBytes());
         this.metrics = new StoreMetrics(registry, watches::openCount, disk::space);
         var histories =
-                new HistoryGuard(config, new RecordedHistory(own::readUntilClosed), this::onFault);
+                new HistoryGuard(
+                        config, folder, new RecordedHistory(own::readUntilClosed), this::onFault);
         var comparison = new StateComparison(config, folder, histories.differing()::hashCompared);
         var clock = new LeaseClock(System::nanoTime);
         var users = new AuthCache(rows);
@@ -261,7 +259,7 @@ public final class RatisStore implements Store {
         this.upgrade = new VersionUpgrade(member, folder::clusterVersion, this::submit);
         this.versionWatch = upgrade.watch(config.self(), this::onFault);
         this.participation =
-                MemberBootstrap.start(config, cluster, member, this::submit, this::onFault);
+                MemberBootstrap.start(start, cluster, member, this::submit, this::onFault);
         member.monitorHealth(this::onFault);
         this.historyWatch = new HistoryWatch(start, member, own, histories, this::onFault);
         this.commits = registry.timer("store.commit");

@@ -5,7 +5,6 @@ import io.trireme.store.ratis.files.DamagedData;
 import io.trireme.store.ratis.files.DataDisk;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
-import io.trireme.store.ratis.files.Enrollment;
 import io.trireme.store.ratis.files.LastRepair;
 import io.trireme.store.ratis.files.MemberStartException;
 import io.trireme.store.ratis.files.RepairRecord;
@@ -29,7 +28,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +42,7 @@ import java.util.Optional;
  * member from its group, and sets the data aside. The member then starts empty, and {@link Rejoin}
  * continues. Decision 0043.
  */
-final class SelfRepair {
+final class SelfRepair implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SelfRepair.class);
     private static final Duration PAUSE = Duration.ofMillis(200);
 
@@ -53,136 +51,69 @@ final class SelfRepair {
     private final InstantSource clock;
     private final Path log;
 
-    private SelfRepair(StoreConfig config, DataFolder folder, InstantSource clock) {
+    /** Null until the peers are needed. */
+    private RemoteGroup group;
+
+    SelfRepair(StoreConfig config, DataFolder folder, InstantSource clock) {
         this.config = config;
         this.folder = folder;
         this.clock = clock;
         this.log = MemberStart.logOf(config, folder);
     }
 
-    /**
-     * Returns what the member starts with: its verified data, or an empty directory.
-     *
-     * @throws DataFolderException if the data can be neither served nor repaired
-     * @throws MemberStartException if the address is in use, or an interrupted repair cannot
-     *     continue yet
-     */
-    static MemberStart prepare(StoreConfig config, InstantSource clock) {
-        try {
-            return open(config, clock);
-        } catch (IOException | UncheckedIOException e) {
-            throw new DataFolderException(
-                    "data directory " + config.dataFolder() + " cannot be used: " + e, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new MemberStartException("the start was interrupted", e);
+    private RemoteGroup group() throws IOException {
+        if (group == null) {
+            List<String> others =
+                    storedMembers().stream()
+                            .filter(peer -> !peer.getId().toString().equals(config.self()))
+                            .map(RaftPeer::getAddress)
+                            .toList();
+            group = new RemoteGroup(config, findBegun().map(RepairRecord::peers).orElse(others));
         }
-    }
-
-    private static MemberStart open(StoreConfig config, InstantSource clock)
-            throws IOException, InterruptedException {
-        DataFolder folder;
-        Optional<DataFolderException> differs = Optional.empty();
-        try {
-            folder = DataFolder.open(config);
-        } catch (DataFolderException e) {
-            if (!config.repairsItself() || !DamagedData.onlyDiffers(config)) {
-                throw e;
-            }
-            folder = DataFolder.existing(config.dataFolder());
-            differs = Optional.of(e);
-        }
-        return new SelfRepair(config, folder, clock).start(differs);
-    }
-
-    private MemberStart start(Optional<DataFolderException> differs)
-            throws IOException, InterruptedException {
-        Optional<RepairRecord> begun = findBegun();
-        if (!config.repairsItself()) {
-            return startWithoutRepair(begun);
-        }
-        List<RaftPeer> stored = storedMembers();
-        List<String> others =
-                stored.stream()
-                        .filter(peer -> !peer.getId().toString().equals(config.self()))
-                        .map(RaftPeer::getAddress)
-                        .toList();
-        try (var group = new RemoteGroup(config, begun.map(RepairRecord::peers).orElse(others))) {
-            if (begun.isPresent()) {
-                return repair(
-                        group,
-                        new DataFolderException(
-                                "the self-repair of " + folder + " was interrupted"));
-            }
-            if (differs.isPresent()) {
-                return repair(group, differs.get());
-            }
-            MemberStart start;
-            try {
-                start = MemberStart.inspect(config, folder);
-            } catch (DataFolderException damage) {
-                requireSameHistory(group, stored);
-                return repair(group, damage);
-            }
-            Optional<String> fault = compareWithPeers(start, group, stored);
-            if (fault.isEmpty()) {
-                return start;
-            }
-            requireSameHistory(group, stored);
-            return repair(group, new DataFolderException(fault.get() + MemberStart.REMEDY));
-        }
+        return group;
     }
 
     /** A repair from members with another history would give up this one without an operator. */
-    private void requireSameHistory(RemoteGroup group, List<RaftPeer> stored)
-            throws IOException, InterruptedException {
+    private void requireSameHistory() throws IOException, InterruptedException {
         Optional<AppliedMark> mark = AppliedMark.find(folder);
         if (mark.isPresent() && Files.isDirectory(log)) {
             // The lock keeps a second process from retiring the directory of a running member.
             try (var _ = LogLock.take(folder, log)) {
-                new HistoryGuard(config, mark.get(), _ -> {})
-                        .checkBeforeStart(group.client(), stored);
+                new HistoryGuard(config, folder, mark.get(), _ -> {})
+                        .checkBeforeStart(group().client(), storedMembers());
             }
         }
     }
 
-    private MemberStart startWithoutRepair(Optional<RepairRecord> begun) throws IOException {
-        if (begun.filter(repair -> repair.stage() != Stage.REMOVING).isPresent()) {
-            throw new DataFolderException(
-                    "the self-repair of %s was interrupted; start with self-repair: true and without join, or move the directory away and replace this member"
-                            .formatted(folder));
-        }
-        MemberStart start = MemberStart.inspect(config, folder);
-        if (begun.isPresent()) {
-            // The data is usable after all, so a later start must not resume the repair.
-            RepairRecord.delete(folder);
-        }
-        return start;
+    /** Looks for the faults that no checksum shows. */
+    StartPlan.Finding compareWithPeers(MemberStart start) throws IOException, InterruptedException {
+        return (group().hasPeers() ? findFault(start) : Optional.<String>empty())
+                .<StartPlan.Finding>map(fault ->
+                        new StartPlan.Fault(new DataFolderException(fault + MemberStart.REMEDY)))
+                .orElse(new StartPlan.Whole(start.hasLog(), true));
     }
 
-    private Optional<String> compareWithPeers(
-            MemberStart start, RemoteGroup group, List<RaftPeer> stored)
-            throws IOException, InterruptedException {
-        // A directory that an operator has just restored or added has no history to compare.
-        if (!group.hasPeers() || (start.hasLog() && !Enrollment.wasAccepted(folder))) {
-            return Optional.empty();
-        }
+    private Optional<String> findFault(MemberStart start) throws IOException, InterruptedException {
         Optional<TermIndex> last = start.hasLog() ? RaftFiles.last(log) : Optional.empty();
         long lastIndex =
                 Math.max(
                         last.map(TermIndex::getIndex).orElse(-1L),
                         Snapshots.newestIndex(log.resolve("sm")));
         Optional<String> fault =
-                new StartCheck(config.self(), folder, group)
-                        .findFault(start.enrollment(), lastIndex, stored);
+                new StartCheck(config.self(), folder, group())
+                        .findFault(start.enrollment(), lastIndex, storedMembers());
         return fault.isEmpty() && last.isPresent()
                 ? VoteFile.findDamage(log, last.get().getTerm())
                 : fault;
     }
 
-    private MemberStart repair(RemoteGroup group, DataFolderException fault)
-            throws IOException, InterruptedException {
-        if (!group.hasPeers()) {
+    /** Leaves the directory without data, and returns the configuration with which it rejoins. */
+    StoreConfig run(StartPlan.Repair plan) throws IOException, InterruptedException {
+        DataFolderException fault = plan.fault();
+        if (plan.comparesHistory()) {
+            requireSameHistory();
+        }
+        if (!group().hasPeers()) {
             throw fault;
         }
         try (var _ = Files.isDirectory(log) ? LogLock.take(folder, log) : null) {
@@ -194,14 +125,13 @@ final class SelfRepair {
                     .addKeyValue("member", config.self())
                     .addKeyValue("fault", fault.getMessage())
                     .log("store data is unusable; looking for a healthy quorum to repair it from");
-            leave(group, fault);
+            leave(fault);
             clear(findBegun().orElseThrow());
         } catch (Abandoned e) {
             throw new DataFolderException(
                     fault.getMessage() + "; self-repair is not possible: " + e.getMessage(), e);
         }
-        StoreConfig joining = config.joining(findBegun().orElseThrow().member().clientUrl());
-        return MemberStart.inspect(joining, DataFolder.open(joining));
+        return config.joining(findBegun().orElseThrow().member().clientUrl());
     }
 
     private void requireWithinLimits() throws IOException, Abandoned {
@@ -225,9 +155,9 @@ final class SelfRepair {
         }
     }
 
-    private void leave(RemoteGroup group, DataFolderException fault)
+    private void leave(DataFolderException fault)
             throws IOException, InterruptedException, Abandoned {
-        var steps = new RepairSteps(config, folder, group);
+        var steps = new RepairSteps(config, folder, group());
         long quorumWait = config.upkeep().repair().orElseThrow().quorumWait().toNanos();
         long since = System.nanoTime();
         while (true) {
@@ -271,7 +201,7 @@ final class SelfRepair {
     }
 
     private Optional<RepairRecord> findBegun() {
-        return RepairRecord.find(folder).filter(RepairRecord::precedesStart);
+        return folder.record().interruptedRepair();
     }
 
     private List<RaftPeer> storedMembers() throws IOException {
@@ -280,6 +210,13 @@ final class SelfRepair {
         } catch (DataFolderException e) {
             LOG.debug("the stored members are unreadable; asking only the configured ones", e);
             return List.of();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (group != null) {
+            group.close();
         }
     }
 }

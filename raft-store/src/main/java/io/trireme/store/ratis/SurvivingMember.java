@@ -9,6 +9,7 @@ import io.trireme.store.core.RowView;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.files.MemberRecord;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.log.LogLock;
 import io.trireme.store.ratis.log.RaftFiles;
@@ -39,13 +40,12 @@ import java.util.Optional;
  * acknowledged while this member lagged is not. The directory is not modified.
  */
 public final class SurvivingMember implements AutoCloseable {
-    private final DataFolder.Identity identity;
+    private final MemberRecord identity;
     private final Path group;
     private final DataFolder folder;
     private final LogLock lock;
 
-    private SurvivingMember(
-            DataFolder.Identity identity, Path group, DataFolder folder, LogLock lock) {
+    private SurvivingMember(MemberRecord identity, Path group, DataFolder folder, LogLock lock) {
         this.identity = identity;
         this.group = group;
         this.folder = folder;
@@ -59,7 +59,7 @@ public final class SurvivingMember implements AutoCloseable {
      */
     public static SurvivingMember open(Path root) throws IOException {
         DataFolder folder = DataFolder.existing(root);
-        DataFolder.Identity identity = folder.identity();
+        MemberRecord identity = requireSurvivor(folder);
         Path group = requireGroup(folder, identity);
         return new SurvivingMember(identity, group, folder, LogLock.take(folder, group));
     }
@@ -67,10 +67,20 @@ public final class SurvivingMember implements AutoCloseable {
     /** Like {@link #content}, without the lock, for a member that runs but receives no entries. */
     public static Content peek(Path root) throws IOException {
         DataFolder folder = DataFolder.existing(root);
-        return content(folder, requireGroup(folder, folder.identity()));
+        return content(folder, requireGroup(folder, requireSurvivor(folder)));
     }
 
-    private static Path requireGroup(DataFolder folder, DataFolder.Identity identity) {
+    private static MemberRecord requireSurvivor(DataFolder folder) {
+        MemberRecord record = folder.record();
+        Optional<DataFolderException> unusable = record.findUnusable();
+        // The marks of peers with another history say nothing about this data.
+        if (unusable.isPresent() && record.find(MemberRecord.Mark.RETIRED).isEmpty()) {
+            throw unusable.get();
+        }
+        return record;
+    }
+
+    private static Path requireGroup(DataFolder folder, MemberRecord identity) {
         Path group =
                 folder.raft()
                         .resolve(PeerProtocol.groupId(identity.clusterId()).getUuid().toString());

@@ -18,6 +18,7 @@ import io.trireme.store.backup.BackupReader;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.config.StoreUpkeep;
 import io.trireme.store.ratis.files.DataFolder;
+import io.trireme.store.ratis.files.MemberRecord;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,14 +66,14 @@ class ClusterVersionIT {
     void aFounderOfAnEarlierBuildDoesNotCountAsOne() throws IOException {
         try (var group = group(Optional.empty(), 1)) {
             var folder = DataFolder.open(group.config(group.ids().getFirst()));
-            folder.markFounder();
-            assertTrue(folder.isFounder());
+            folder.update(MemberRecord::asFounder);
+            assertTrue(folder.record().isFounder());
 
             Files.writeString(
                     group.dataFolder(group.ids().getFirst()).resolve("founder"),
                     "this member founded its cluster\n");
 
-            assertFalse(folder.isFounder());
+            assertFalse(folder.record().isFounder());
         }
     }
 

@@ -23,6 +23,7 @@ import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.files.Enrollment;
 import io.trireme.store.ratis.files.MemberRefusedException;
 import io.trireme.store.ratis.files.StoreMissingException;
 
@@ -38,7 +39,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 
 /** A member that is configured to vote starts with an empty folder. */
@@ -84,14 +84,13 @@ class EmptyVoterIT {
     }
 
     private void awaitEnrolled(String id) {
-        Path file = group.dataFolder(id).resolve("enrollment");
-        until(() -> {
-            List<String> lines = Files.readAllLines(file);
-            return lines.contains("takes part")
-                    && group.store(id)
-                            .enrolled()
-                            .equals(Optional.of(UUID.fromString(lines.getFirst())));
-        });
+        until(() ->
+                enrollment(id).takesPart()
+                        && group.store(id).enrolled().equals(Optional.of(enrollment(id).folder())));
+    }
+
+    private Enrollment enrollment(String id) {
+        return DataFolder.existing(group.dataFolder(id)).record().enrollment().orElseThrow();
     }
 
     @Test
@@ -99,8 +98,7 @@ class EmptyVoterIT {
         RatisStore alone = group.open(first);
         assertEquals(StoreStatus.Role.STARTING, alone.status().role());
         assertEquals(3, alone.members().all().size());
-        assertTrue(
-                Files.readString(group.dataFolder(first).resolve("enrollment")).contains("waits"));
+        assertFalse(enrollment(first).takesPart());
         group.close(first);
         group.open(first);
         group.open(second);
@@ -112,13 +110,12 @@ class EmptyVoterIT {
     /** Both would be a majority, but each of another cluster. */
     @Test
     void aMemberOfAnotherClusterFoundsNoneAndCanBeCorrected() throws IOException {
-        Path enrollment = group.dataFolder(second).resolve("enrollment");
         try (var stranger = RatisStore.open(ofAnotherCluster(second), new MetricRegistry())) {
             group.open(first);
             group.open(third);
             put(group.store(group.awaitLeader()), 0, 5);
             assertEquals(StoreStatus.Role.STARTING, stranger.status().role());
-            assertTrue(Files.readString(enrollment).contains("waits"));
+            assertFalse(enrollment(second).takesPart());
         }
         RatisStore corrected = group.open(second);
         until(() -> corrected.status().role() == StoreStatus.Role.FOLLOWER);
@@ -268,8 +265,7 @@ class EmptyVoterIT {
         assertChanged(() -> leader.members().add(candidate));
         group.takenIn(id);
         awaitEnrolled(id);
-        until(() ->
-                Files.readString(group.dataFolder(id).resolve("enrollment")).contains("founds"));
+        until(() -> !enrollment(id).joins());
         group.close(id);
     }
 

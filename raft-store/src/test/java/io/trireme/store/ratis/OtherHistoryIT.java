@@ -30,8 +30,6 @@ import io.trireme.store.ratis.config.StoreTls;
 import io.trireme.store.ratis.config.StoreUpkeep;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
-import io.trireme.store.ratis.files.Enrollment;
-import io.trireme.store.ratis.files.ReplacedClusterIds;
 import io.trireme.store.ratis.membership.MemberAddresses;
 import io.trireme.store.ratis.membership.RemoteGroup;
 import io.trireme.store.ratis.membership.RepairSteps;
@@ -89,7 +87,7 @@ class OtherHistoryIT {
         until(() ->
                 group.ids().stream()
                         .allMatch(id ->
-                                Enrollment.wasAccepted(DataFolder.existing(group.dataFolder(id)))));
+                                DataFolder.existing(group.dataFolder(id)).record().isEnrolled()));
         third = group.follower();
         majority = group.ids().stream().filter(id -> !id.equals(third)).toList();
         put("common", 1);
@@ -245,7 +243,8 @@ class OtherHistoryIT {
     }
 
     private static void recordRecovery(StoreConfig config, String replaced) throws IOException {
-        ReplacedClusterIds.record(DataFolder.existing(config.dataFolder()), List.of(replaced));
+        DataFolder.existing(config.dataFolder())
+                .update(record -> record.replacing(List.of(replaced)));
     }
 
     private void stopThirdOnceItIsRecorded() {

@@ -27,7 +27,7 @@ import io.trireme.store.ratis.config.StoreUpkeep;
 import io.trireme.store.ratis.files.DamagedData;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
-import io.trireme.store.ratis.files.Enrollment;
+import io.trireme.store.ratis.files.MemberRecord.Mark;
 import io.trireme.store.ratis.files.MemberStartException;
 import io.trireme.store.ratis.files.RepairRecord;
 import io.trireme.store.ratis.files.RepairRecord.Stage;
@@ -79,7 +79,7 @@ class SelfRepairIT {
 
     private void start(int size, StoreLimits limits) {
         group = new TestGroup(folder, limits, upkeep(HOUR, LIMIT), size).openAll();
-        until(() -> group.ids().stream().allMatch(id -> Enrollment.wasAccepted(directory(id))));
+        until(() -> group.ids().stream().allMatch(id -> directory(id).record().isEnrolled()));
         victim = group.follower();
         data = group.dataFolder(victim);
         put(group.store(victim), 0, 20);
@@ -170,7 +170,8 @@ class SelfRepairIT {
         start();
         rollBack();
 
-        SelfRepair.prepare(group.config(victim), InstantSource.system());
+        MemberStart.prepare(
+                group.config(victim), StartPlan.Cluster.MAY_BE_NEW, InstantSource.system());
         assertRejected(group.config(victim).with(StoreUpkeep.DEFAULT), "was interrupted");
 
         assertRepairs(40);
@@ -264,7 +265,7 @@ class SelfRepairIT {
         assertRepairs(20);
         Path first = copy();
         group.close(victim);
-        directory(victim).markDiffering("its state differs");
+        directory(victim).mark(Mark.DIFFERS, "its state differs");
 
         try (var store = open(group.config(victim).with(upkeep(Duration.ZERO, LIMIT)))) {
             awaitStage(victim, Stage.DONE);
@@ -272,7 +273,7 @@ class SelfRepairIT {
         }
 
         assertTrue(Files.exists(first.resolve("state/CURRENT")));
-        assertTrue(Files.exists(copy().resolve("differs")));
+        assertTrue(DataFolder.existing(copy()).record().find(Mark.DIFFERS).isPresent());
     }
 
     @Test
@@ -417,7 +418,7 @@ class SelfRepairIT {
     }
 
     private void awaitStage(String id, Stage stage) {
-        until(() -> RepairRecord.find(directory(id)).orElseThrow().stage() == stage);
+        until(() -> directory(id).record().repair().orElseThrow().stage() == stage);
     }
 
     private StoreConfig impatient(String id) {
@@ -425,7 +426,7 @@ class SelfRepairIT {
     }
 
     private RepairRecord repair() {
-        return RepairRecord.find(directory(victim)).orElseThrow();
+        return directory(victim).record().repair().orElseThrow();
     }
 
     private Path copy() {
@@ -481,7 +482,7 @@ class SelfRepairIT {
                                         Optional.of(joined), group.address(joined), false));
         group.takenIn(joined);
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> Enrollment.wasAccepted(DataFolder.existing(group.dataFolder(joined))));
+                .until(() -> DataFolder.existing(group.dataFolder(joined)).record().isEnrolled());
         Revision revision = group.store(joined).currentRevision();
         group.close(joined);
         Files.write(raftFile(joined, "raft-meta.conf"), before);

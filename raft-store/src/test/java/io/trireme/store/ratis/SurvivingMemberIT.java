@@ -17,7 +17,9 @@ import io.trireme.store.Revision;
 import io.trireme.store.Transaction;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreLimits;
+import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.files.MemberRecord.Mark;
 
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -172,9 +174,9 @@ class SurvivingMemberIT {
     void whatIsDamagedOrNoSurvivorIsRefused() throws IOException {
         assertRefused("no file 'member'", Files.createDirectory(folder.resolve("other")));
 
-        Path mark = Files.writeString(image.resolve("differs"), "it differs");
+        DataFolder.existing(image).mark(Mark.DIFFERS, "it differs");
         assertRefused("it differs", image);
-        Files.delete(mark);
+        DataFolder.existing(image).update(record -> record.without(Mark.DIFFERS));
 
         Path log;
         try (Stream<Path> files = Files.walk(image.resolve("raft"))) {

@@ -23,7 +23,6 @@ import io.trireme.store.Revision;
 import io.trireme.store.ratis.SurvivingMember;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
-import io.trireme.store.ratis.files.Enrollment;
 import io.trireme.store.ratis.files.StoreMissingException;
 import io.trireme.store.ratis.membership.LogEnd;
 import io.trireme.store.ratis.membership.MemberAddresses;
@@ -138,7 +137,7 @@ public final class Disasters implements Feature {
     private void restore(Machine machine) throws IOException {
         if (!Commands.isInstalled(machine)
                 || !DataFolder.isClaimed(machine.dataDir())
-                || Enrollment.isUnused(DataFolder.existing(machine.dataDir()))) {
+                || DataFolder.existing(machine.dataDir()).isUnused()) {
             RestorePoint point = world.feature(Bucket.class).readLatest();
             commands.wipe(machine);
             DataFolder.deleteTree(Path.of(machine.dataDir() + ".restoring"));

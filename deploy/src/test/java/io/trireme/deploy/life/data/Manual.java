@@ -7,7 +7,6 @@ import io.trireme.deploy.life.ServerProcess;
 import io.trireme.deploy.life.World;
 import io.trireme.store.Members;
 import io.trireme.store.ratis.files.DataFolder;
-import io.trireme.store.ratis.files.RepairRecord;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -78,8 +77,9 @@ public final class Manual implements Feature {
     @Override
     public void start(ServerProcess server) {
         if (allowed == Remedy.NONE
-                && RepairRecord.find(DataFolder.existing(server.config().dataDir()))
-                        .filter(RepairRecord::precedesStart)
+                && DataFolder.existing(server.config().dataDir())
+                        .record()
+                        .interruptedRepair()
                         .isPresent()) {
             world.observe(
                     new Observation.Unrecovered(server.name() + " has set intact data aside"));

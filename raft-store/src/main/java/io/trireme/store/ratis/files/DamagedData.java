@@ -1,7 +1,6 @@
 package io.trireme.store.ratis.files;
 
-import io.trireme.store.ClusterVersion;
-import io.trireme.store.ratis.config.StoreConfig;
+import io.trireme.store.ratis.files.MemberRecord.Mark;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,9 +19,13 @@ public final class DamagedData {
     public static final String BEFORE_RECOVERY = "before-recovery-";
 
     private static final String PREFIX = "damaged-";
-    private static final String IDENTITY = "member";
     private static final Set<String> STAYING =
-            Set.of(IDENTITY, RepairRecord.FILE, ReplacedClusterIds.FILE, "native", "lost+found");
+            Set.of(
+                    MemberFile.NAME,
+                    Mark.REPAIR.key(),
+                    Mark.RECOVERED.key(),
+                    "native",
+                    "lost+found");
 
     private final DataFolder folder;
     private final Path root;
@@ -32,27 +35,6 @@ public final class DamagedData {
         this.folder = folder;
         this.root = folder.file("");
         this.copy = folder.file(PREFIX + repair.started().toString().replace(":", ""));
-    }
-
-    /**
-     * Whether {@link DataFolder#open} rejects the directory only because its state differs from the
-     * majority's.
-     */
-    public static boolean onlyDiffers(StoreConfig config) throws IOException {
-        Path root = config.dataFolder();
-        if (!Files.exists(root.resolve("differs"))
-                || Files.exists(root.resolve("removed"))
-                || Files.exists(root.resolve("retired"))) {
-            return false;
-        }
-        List<String> lines = Files.readAllLines(root.resolve(IDENTITY));
-        return lines.stream()
-                        .skip(1)
-                        .toList()
-                        .equals(List.of("cluster " + config.clusterId(), "member " + config.self()))
-                && DataFormat.parse(lines.getFirst())
-                        .filter(ClusterVersion.CURRENT::isAtLeast)
-                        .isPresent();
     }
 
     /** The size of a directory's state, as an estimate for a new copy. */
@@ -73,19 +55,25 @@ public final class DamagedData {
     public void setAside() throws IOException {
         Files.createDirectories(copy);
         DataFolder.sync(root);
-        folder.writeDurably(
-                copy.getFileName() + "/" + IDENTITY, Files.readString(folder.file(IDENTITY)));
+        // When this is repeated, the member's own record may be emptied already.
+        if (Files.notExists(copy.resolve(MemberFile.NAME))) {
+            DataFolder.writeDurably(
+                    copy.resolve(MemberFile.NAME),
+                    MemberFile.encode(folder.record().without(Mark.REPAIR, Mark.RECOVERED)));
+        }
         for (Path file : memberFiles()) {
             Files.move(file, copy.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
         }
         DataFolder.sync(copy);
         DataFolder.sync(root);
+        folder.update(MemberRecord::emptied);
     }
 
     /** Deletes what an interrupted repair has received from the leader. */
     public void deleteReceived() throws IOException {
         memberFiles().forEach(DataFolder::deleteTree);
         DataFolder.sync(root);
+        folder.update(MemberRecord::emptied);
     }
 
     private List<Path> memberFiles() throws IOException {

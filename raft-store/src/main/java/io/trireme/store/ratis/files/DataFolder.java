@@ -1,7 +1,5 @@
 package io.trireme.store.ratis.files;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.ratis.config.StoreConfig;
 
@@ -16,35 +14,23 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * A member's folder: {@code member} says whose it is, {@code raft} is Ratis', {@code state} holds
- * the live RocksDB, {@code native} its code. {@code differs}, if it is there, says that the state
- * is not the other members', {@code removed} that those do without this member. {@code enrollment}
- * is what the group knows the folder by ({@link Enrollment}). {@code founder} says that the member
- * founded its cluster. {@code retired} says why the member must never run again on data that is
- * intact.
+ * A member's data directory: {@code member} holds its {@link MemberRecord}, {@code raft} is Ratis',
+ * {@code state} holds the live RocksDB, and {@code native} its code. A process changes the record
+ * through one instance.
  */
 public final class DataFolder {
     private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
-    private static final String IDENTITY = "member";
-    private static final String CLUSTER = "cluster ";
-    private static final String MEMBER = "member ";
-    private static final String DIFFERS = "differs";
-    private static final String REMOVED = "removed";
-    private static final String RETIRED = "retired";
-    private static final String FOUNDER = "founder";
-    private static final String FOUNDED =
-            "this member founded its cluster with a build of version " + ClusterVersion.CURRENT;
-
     private final Path root;
+    private final Lock updating = new ReentrantLock();
     private volatile ClusterVersion version = ClusterVersion.INITIAL;
 
     private DataFolder(Path root) {
@@ -63,27 +49,22 @@ public final class DataFolder {
                     folder.root,
                     PosixFilePermissions.asFileAttribute(
                             PosixFilePermissions.fromString("rwx------")));
-            Path identity = folder.root.resolve(IDENTITY);
-            if (Files.notExists(identity)) {
+            if (isClaimed(folder.root)) {
+                folder.requireOwner(config);
+                folder.closeToOthers();
+            } else {
                 folder.requireEmpty();
                 syncParents(folder.root);
                 folder.closeToOthers();
-                folder.claim(folder.identityOf(config));
-                return folder;
+                var first =
+                        new MemberRecord(
+                                folder.root,
+                                folder.version,
+                                config.clusterId(),
+                                config.self(),
+                                new TreeMap<>());
+                writeDurably(folder.file(MemberFile.NAME), MemberFile.encode(first));
             }
-            List<String> found = folder.readIdentity();
-            List<String> expected = folder.identityOf(config);
-            if (isOfAnother(found, expected) && Enrollment.isUnused(folder)) {
-                // Its configuration was corrected before it found its cluster.
-                folder.claim(expected);
-            } else {
-                folder.check(found, expected);
-            }
-            if (Files.exists(folder.file(RETIRED))) {
-                throw new DataFolderException(Files.readString(folder.file(RETIRED)).strip());
-            }
-            folder.requireServable();
-            folder.closeToOthers();
         } catch (IOException e) {
             throw new DataFolderException(
                     "data directory " + folder.root + " cannot be used: " + e, e);
@@ -109,7 +90,7 @@ public final class DataFolder {
 
     /** A member's folder, to look at; nothing is made. */
     public static DataFolder existing(Path root) {
-        if (!Files.isRegularFile(root.resolve(IDENTITY))) {
+        if (!Files.isRegularFile(root.resolve(MemberFile.NAME))) {
             throw new DataFolderException(
                     root + " has no file 'member': it is not a store's data directory");
         }
@@ -118,46 +99,74 @@ public final class DataFolder {
 
     /** Whether a member may have used a directory. One that cannot be read counts as used. */
     public static boolean isClaimed(Path root) {
-        return !Files.notExists(root.resolve(IDENTITY));
+        return !Files.notExists(root.resolve(MemberFile.NAME));
     }
 
-    /** Whose a folder is. */
-    public record Identity(String clusterId, String member) {}
+    private void requireOwner(StoreConfig config) throws IOException {
+        MemberRecord found = record();
+        version = found.version();
+        if (found.clusterId().equals(config.clusterId()) && found.member().equals(config.self())) {
+            return;
+        }
+        if (!isUnused()) {
+            throw new DataFolderException(
+                    "data directory %s belongs to cluster %s, member %s, but this is cluster %s, member %s; check its name, cluster-id and data-dir"
+                            .formatted(
+                                    root,
+                                    found.clusterId(),
+                                    found.member(),
+                                    config.clusterId(),
+                                    config.self()));
+        }
+        // Its configuration was corrected before it found its cluster.
+        update(old ->
+                new MemberRecord(root, version, config.clusterId(), config.self(), old.marks()));
+    }
+
+    /** Whether the folder was only ever claimed: no log was begun in it, so it holds nothing. */
+    public boolean isUnused() throws IOException {
+        if (record().enrollment().filter(one -> !one.takesPart()).isEmpty()) {
+            return false;
+        }
+        if (Files.notExists(raft())) {
+            return true;
+        }
+        try (Stream<Path> groups = Files.list(raft())) {
+            return groups.findAny().isEmpty();
+        }
+    }
 
     /**
-     * @throws DataFolderException if it is of another format, or is marked not to be served
+     * Reads the record as it is stored now.
+     *
+     * @throws DataFolderException if it is damaged, unreadable or of a later build
      */
-    public Identity identity() throws IOException {
-        List<String> lines = readIdentity();
-        if (lines.size() != 3
-                || !lines.getFirst().equals(DataFormat.line(version))
-                || !lines.get(1).startsWith(CLUSTER)
-                || !lines.get(2).startsWith(MEMBER)) {
-            throw new DataFolderException(
-                    "data directory %s has an unknown format or its file 'member' is damaged"
-                            .formatted(root));
+    public MemberRecord record() {
+        try {
+            return MemberFile.read(root);
+        } catch (IOException e) {
+            throw new DataFolderException("data directory " + root + " cannot be used: " + e, e);
         }
-        // The marks of peers with another history say nothing about this data.
-        if (Files.notExists(file(RETIRED))) {
-            requireServable();
-        }
-        return new Identity(
-                lines.get(1).substring(CLUSTER.length()), lines.get(2).substring(MEMBER.length()));
     }
 
-    private List<String> identityOf(StoreConfig config) {
-        return List.of(
-                DataFormat.line(version), CLUSTER + config.clusterId(), MEMBER + config.self());
+    /** Changes the record durably. */
+    public void update(UnaryOperator<MemberRecord> change) {
+        updating.lock();
+        try {
+            MemberRecord before = record();
+            MemberRecord after = change.apply(before);
+            if (!after.equals(before)) {
+                MemberFile.replace(before, after);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write the member record in " + root, e);
+        } finally {
+            updating.unlock();
+        }
     }
 
-    private List<String> readIdentity() throws IOException {
-        List<String> lines = Files.readAllLines(root.resolve(IDENTITY));
-        Optional<ClusterVersion> found = lines.stream().findFirst().flatMap(DataFormat::parse);
-        if (found.isPresent()) {
-            DataFormat.requireSupported(found.get(), this);
-            version = found.get();
-        }
-        return lines;
+    public void mark(MemberRecord.Mark mark, String text) {
+        update(record -> record.with(mark, text));
     }
 
     /** The highest cluster version that this member has seen committed. */
@@ -174,30 +183,10 @@ public final class DataFolder {
         if (version.isAtLeast(committed)) {
             return;
         }
-        try {
-            List<String> lines = new ArrayList<>(Files.readAllLines(root.resolve(IDENTITY)));
-            lines.set(0, DataFormat.line(committed));
-            claim(lines);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot record the cluster version in " + root, e);
-        }
-        DataFormat.requireSupported(committed, this);
+        update(old ->
+                new MemberRecord(root, committed, old.clusterId(), old.member(), old.marks()));
+        MemberFile.requireSupported(committed, root);
         version = committed;
-    }
-
-    public void markFounder() {
-        mark(FOUNDER, FOUNDED);
-    }
-
-    /** Whether the member founded its cluster, and has had no upgrade to a newer version since. */
-    public boolean isFounder() {
-        try {
-            return Files.exists(file(FOUNDER))
-                    && Arrays.equals(
-                            Files.readAllBytes(file(FOUNDER)), (FOUNDED + "\n").getBytes(UTF_8));
-        } catch (IOException e) {
-            throw new DataFolderException(file(FOUNDER) + " cannot be read: " + e, e);
-        }
     }
 
     public Path raft() {
@@ -245,76 +234,9 @@ public final class DataFolder {
         return root.toString();
     }
 
-    private void claim(List<String> identity) throws IOException {
-        writeDurably(IDENTITY, String.join("\n", identity) + "\n");
-    }
-
-    /** Whether a folder of this format is another member's, or another cluster's. */
-    private static boolean isOfAnother(List<String> found, List<String> expected) {
-        return found.size() == expected.size()
-                && found.getFirst().equals(expected.getFirst())
-                && !found.equals(expected);
-    }
-
-    private void check(List<String> found, List<String> expected) {
-        if (found.equals(expected)) {
-            return;
-        }
-        if (!isOfAnother(found, expected)) {
-            throw new DataFolderException(
-                    "data directory %s has a different format (%s) than this version's (%s), or its file 'member' is damaged"
-                            .formatted(
-                                    root,
-                                    found.isEmpty() ? "none" : found.getFirst(),
-                                    DataFormat.line(ClusterVersion.CURRENT)));
-        }
-        throw new DataFolderException(
-                "data directory %s belongs to %s, %s, but this is %s, %s; check its name, cluster-id and data-dir"
-                        .formatted(
-                                root,
-                                found.get(1),
-                                found.get(2),
-                                expected.get(1),
-                                expected.get(2)));
-    }
-
-    private void requireServable() throws IOException {
-        for (String name : List.of(DIFFERS, REMOVED)) {
-            Path mark = root.resolve(name);
-            if (Files.exists(mark)) {
-                throw new DataFolderException(
-                        "data directory %s cannot be used: %s; move it away, remove the member if it is still listed, and add it again with an empty directory"
-                                .formatted(root, Files.readString(mark).strip()));
-            }
-        }
-    }
-
-    /** The next start will refuse to serve this state. */
-    public void markDiffering(String sentence) {
-        mark(DIFFERS, sentence);
-    }
-
-    /** The next start will refuse to be this member. */
-    public void markRemoved(String sentence) {
-        mark(REMOVED, sentence);
-    }
-
-    /** Every later start fails with this message. A recovery can still read the data. */
-    public void markRetired(String message) {
-        mark(RETIRED, message);
-    }
-
-    private void mark(String name, String sentence) {
-        try {
-            writeDurably(name, sentence + "\n");
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot mark " + root + " as " + name, e);
-        }
-    }
-
     /** But for what a crash left of the file that claims the folder. */
     private void requireEmpty() throws IOException {
-        Path claim = unfinished(IDENTITY);
+        Path claim = unfinished(file(MemberFile.NAME));
         try (Stream<Path> files = Files.list(root)) {
             if (files.anyMatch(file -> !file.equals(claim))) {
                 throw new DataFolderException(
@@ -325,12 +247,12 @@ public final class DataFolder {
         }
     }
 
-    private Path unfinished(String name) {
-        return root.resolve(name + ".new");
+    private static Path unfinished(Path file) {
+        return file.resolveSibling(file.getFileName() + ".new");
     }
 
-    void writeDurably(String name, String content) throws IOException {
-        publish(Files.writeString(unfinished(name), content), root.resolve(name));
+    static void writeDurably(Path file, String content) throws IOException {
+        publish(Files.writeString(unfinished(file), content), file);
     }
 
     /** Syncs a finished file or directory, and gives it its final name atomically and durably. */

@@ -20,7 +20,7 @@ public final class LastRepair {
     private LastRepair() {}
 
     public static Optional<Instant> find(DataFolder folder) {
-        return RepairRecord.find(folder).map(RepairRecord::started).or(() -> read(file(folder)));
+        return folder.record().repair().map(RepairRecord::started).or(() -> read(file(folder)));
     }
 
     /** A parent directory that is not writable does not prevent a repair. */

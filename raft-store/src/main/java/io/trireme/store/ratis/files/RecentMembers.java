@@ -64,7 +64,8 @@ public final class RecentMembers {
     public void record(DataFolder folder, Collection<RaftPeer> current) throws IOException {
         List<Seen> all = Stream.concat(current.stream().map(Seen::of), repairing(current)).toList();
         if (!current.isEmpty() && !all.equals(recorded)) {
-            folder.writeDurably(FILE, all.stream().map(Seen::line).collect(Collectors.joining()));
+            DataFolder.writeDurably(
+                    folder.file(FILE), all.stream().map(Seen::line).collect(Collectors.joining()));
             recorded = all;
         }
     }

@@ -8,8 +8,6 @@ import io.trireme.store.StoreException;
 import io.trireme.store.StoreHistory;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
-import io.trireme.store.ratis.files.Enrollment;
-import io.trireme.store.ratis.files.ReplacedClusterIds;
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.HistoryMessage;
 import io.trireme.store.ratis.transport.PeerClient;
@@ -33,6 +31,7 @@ final class HistoryExchange {
     private static final Duration NOTICE_LIMIT = Duration.ofMillis(500);
 
     private final StoreConfig config;
+    private final DataFolder folder;
     private final StoreHistory own;
     private final List<String> recovered;
     private final String run = UUID.randomUUID().toString();
@@ -56,10 +55,11 @@ final class HistoryExchange {
 
     record Finding(Member member, Peer peer) {}
 
-    HistoryExchange(StoreConfig config, StoreHistory own) {
+    HistoryExchange(StoreConfig config, DataFolder folder, StoreHistory own) {
+        this.folder = folder;
         this.config = config;
         this.own = own;
-        this.recovered = ReplacedClusterIds.read(config.dataFolder());
+        this.recovered = folder.record().replacedClusterIds();
     }
 
     HistoryMessage respond(HistoryMessage request) {
@@ -145,8 +145,7 @@ final class HistoryExchange {
 
     /** A crash can leave a member with a log but with empty rows, and it could still vote. */
     private boolean isNew() {
-        return own.current().entries() == 0
-                && !Enrollment.wasAccepted(DataFolder.existing(config.dataFolder()));
+        return own.current().entries() == 0 && !folder.record().isEnrolled();
     }
 
     private Optional<Finding> find(PeerClient client, Member member) {

@@ -6,6 +6,7 @@ import io.trireme.store.StoreHistory;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.files.MemberRecord.Mark;
 import io.trireme.store.ratis.files.RecentMembers;
 import io.trireme.store.ratis.files.StoredPeers;
 import io.trireme.store.ratis.history.HistoryExchange.Finding;
@@ -43,6 +44,7 @@ public final class HistoryGuard {
     private static final int ONLY_MEMBER_ATTEMPTS = 15;
 
     private final StoreConfig config;
+    private final DataFolder folder;
     private final HistoryExchange exchange;
     private final StopReasons reasons;
     private final RecentMembers recent;
@@ -50,9 +52,11 @@ public final class HistoryGuard {
     private final DifferingPeers differing = new DifferingPeers(System::nanoTime);
     private final AtomicBoolean stopped = new AtomicBoolean();
 
-    public HistoryGuard(StoreConfig config, StoreHistory own, Consumer<Throwable> onFault) {
+    public HistoryGuard(
+            StoreConfig config, DataFolder folder, StoreHistory own, Consumer<Throwable> onFault) {
+        this.folder = folder;
         this.config = config;
-        this.exchange = new HistoryExchange(config, own);
+        this.exchange = new HistoryExchange(config, folder, own);
         this.reasons = new StopReasons(config);
         this.recent = new RecentMembers(config.dataFolder());
         this.onFault = onFault;
@@ -189,7 +193,7 @@ public final class HistoryGuard {
     private DataFolderException retire(String reason) {
         var fault = new DataFolderException(reason);
         try {
-            DataFolder.existing(config.dataFolder()).markRetired(reason);
+            folder.mark(Mark.RETIRED, reason);
         } catch (RuntimeException e) {
             fault.addSuppressed(e);
         }

@@ -35,6 +35,12 @@ import java.util.stream.Stream;
 public final class Admission {
     private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
+    /**
+     * A member that must not found its cluster waits so many rounds for a peer with data. Meanwhile
+     * the other empty members see it, so they stop too.
+     */
+    private static final int EMPTY_ROUNDS_MAX = 100;
+
     private final String self;
     private final Enrollment enrollment;
     private final RaftGroupId group;
@@ -42,6 +48,7 @@ public final class Admission {
     private final GroupAdmin admin;
     private FirstStart seen = new FirstStart.Wait(false);
     private List<FirstStart.Answer> answers = List.of();
+    private int emptyRounds;
 
     /**
      * @param begun the group as those make it that are configured to, this member too
@@ -60,6 +67,8 @@ public final class Admission {
         ADMITTED,
         /** A majority has no data, so they and this member would found the group. */
         FOUNDS,
+        /** They could have founded it many rounds ago, and no peer has had data since. */
+        STAYS_EMPTY,
         /** It took part with another folder. */
         LOST,
         /** The group goes on without it. */
@@ -77,6 +86,12 @@ public final class Admission {
                     .addKeyValue("plan", plan)
                     .log("data directory is empty; asking peers whether this member is new");
         }
+        if (answers.stream().anyMatch(FirstStart.Holding.class::isInstance)) {
+            emptyRounds = 0;
+        } else if ((emptyRounds > 0 || plan instanceof FirstStart.Found)
+                && ++emptyRounds > EMPTY_ROUNDS_MAX) {
+            return Answer.STAYS_EMPTY;
+        }
         return switch (plan) {
             case FirstStart.Found _ -> Answer.FOUNDS;
             case FirstStart.Wait _ -> Answer.UNKNOWN;
@@ -87,11 +102,6 @@ public final class Admission {
     /** Whether peers hold entries, and none of them can say who leads. */
     public boolean missesLeader() {
         return seen instanceof FirstStart.Wait(boolean holding) && holding;
-    }
-
-    /** Whether a peer held entries in the last round. */
-    public boolean seesData() {
-        return answers.stream().anyMatch(FirstStart.Holding.class::isInstance);
     }
 
     /** The peers that were of no use in the last round, and why. */

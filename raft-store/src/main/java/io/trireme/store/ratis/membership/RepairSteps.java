@@ -54,8 +54,7 @@ public final class RepairSteps {
 
     /** Removes this member, whose server must not run. It writes the {@link RepairRecord} first. */
     public Optional<String> leave(Instant now) throws IOException, InterruptedException, Abandoned {
-        Optional<RepairRecord> begun =
-                RepairRecord.find(folder).filter(RepairRecord::precedesStart);
+        Optional<RepairRecord> begun = folder.record().interruptedRepair();
         return step((leader, view) -> {
             boolean listed = view.find(config.self()).isPresent();
             boolean heard =

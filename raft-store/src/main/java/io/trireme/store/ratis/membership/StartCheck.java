@@ -93,7 +93,7 @@ public final class StartCheck {
      * nothing.
      */
     void requireSameCluster(RemoteGroup.Leader leader) throws IOException {
-        if (Enrollment.wasAccepted(folder)
+        if (folder.record().isEnrolled()
                 && group.admin()
                         .enroll(leader.peer(), new Command.Enroll(self, NO_DIRECTORY, false))) {
             throw new DataFolderException(

@@ -8,6 +8,7 @@ import io.trireme.store.core.StateHead;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.MemberDiffersException;
+import io.trireme.store.ratis.files.MemberRecord.Mark;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,7 +124,7 @@ public final class StateComparison {
                     new MemberDiffersException(
                             "the state of member %s differs from the other members' after %d entries"
                                     .formatted(self, attest.entries()));
-            folder.markDiffering(differs.getMessage());
+            folder.mark(Mark.DIFFERS, differs.getMessage());
             throw differs;
         }
         if (Collections.frequency(reports.values(), point.hash()) > judges.size() / 2) {

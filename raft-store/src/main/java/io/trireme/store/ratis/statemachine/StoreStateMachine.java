@@ -13,6 +13,7 @@ import io.trireme.store.core.StateTransition;
 import io.trireme.store.core.VersionRow;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
+import io.trireme.store.ratis.files.MemberRecord.Mark;
 import io.trireme.store.ratis.files.MemberRemovedException;
 import io.trireme.store.ratis.files.ReceivedSnapshot;
 import io.trireme.store.ratis.files.Snapshots;
@@ -271,7 +272,7 @@ public final class StoreStateMachine extends BaseStateMachine {
         var removed =
                 new MemberRemovedException(
                         "member " + self + " was removed from the cluster by the others");
-        state.folder().markRemoved(removed.getMessage());
+        state.folder().mark(Mark.REMOVED, removed.getMessage());
         onFault.accept(removed);
     }
 

@@ -42,7 +42,7 @@ class HistoryGuardTest {
         var group = new TestGroup(folder, StoreLimits.DEFAULT, 1);
         String id = group.ids().getFirst();
         StoreConfig config = group.config(id);
-        var original = new HistoryExchange(config, HISTORY);
+        var original = new HistoryExchange(config, DataFolder.open(config), HISTORY);
         var calls = new AtomicInteger();
         Routes.Handler<HistoryMessage, HistoryMessage> slow =
                 request ->
@@ -56,8 +56,7 @@ class HistoryGuardTest {
                         Map.of(id, new InetSocketAddress("127.0.0.2", 1)),
                         folder.resolve("clone"),
                         config.tls());
-        var _ = DataFolder.open(clone);
-        var guard = new HistoryGuard(clone, HISTORY, _ -> {});
+        var guard = new HistoryGuard(clone, DataFolder.open(clone), HISTORY, _ -> {});
         var members =
                 List.of(RaftPeer.newBuilder().setId(id).setAddress(group.address(id)).build());
         PeerTls tls = PeerTls.read(config.tls());

@@ -12,6 +12,7 @@ import io.trireme.store.ClusterVersion;
 import io.trireme.store.memory.InMemoryStore;
 import io.trireme.store.ratis.TestGroup;
 import io.trireme.store.ratis.config.StoreLimits;
+import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DiskSpace;
 import io.trireme.store.ratis.history.HistoryGuard;
 import io.trireme.store.ratis.metrics.StoreMetrics;
@@ -73,6 +74,7 @@ class ServedCallsTest {
                         false,
                         new HistoryGuard(
                                 peers.config(peers.ids().getFirst()),
+                                DataFolder.open(peers.config(peers.ids().getFirst())),
                                 new InMemoryStore().history(),
                                 Assertions::fail));
         group = PeerProtocol.groupId(parts.config());

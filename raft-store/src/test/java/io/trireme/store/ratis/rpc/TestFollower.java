@@ -120,6 +120,7 @@ final class TestFollower implements AutoCloseable {
                                                 false,
                                                 new HistoryGuard(
                                                         config,
+                                                        DataFolder.open(config),
                                                         new InMemoryStore().history(),
                                                         Assertions::fail))
                                         .parameters())
