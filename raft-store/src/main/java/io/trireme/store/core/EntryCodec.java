@@ -54,20 +54,8 @@ public final class EntryCodec {
         return out;
     }
 
-    /**
-     * Encoded entries, or replies, that go together through the log; one alone stays as it is.
-     * {@link #ungroup} is the way back.
-     */
-    public static Bytes group(List<Bytes> encoded) {
-        if (encoded.size() == 1) {
-            return encoded.getFirst();
-        }
-        return writeGroup(encoded.stream().map(one -> ByteBuffer.wrap(one.array())).toList())
-                .toBytes();
-    }
-
-    /** As {@link #group}, but copies each entry only once. */
-    public static ByteBuffer groupBuffers(List<ByteBuffer> encoded) {
+    /** Encoded entries that go together through the log; one alone stays as it is. */
+    public static ByteBuffer group(List<ByteBuffer> encoded) {
         return encoded.size() == 1 ? encoded.getFirst() : writeGroup(encoded).toBuffer();
     }
 
@@ -80,17 +68,6 @@ public final class EntryCodec {
         out.writeByte(GROUP_FORMAT);
         writeList(out, encoded, ByteWriter::writeBuffer);
         return out;
-    }
-
-    /** What was given to {@link #group}. */
-    public static List<Bytes> ungroup(Bytes group) {
-        var in = new ByteReader(group);
-        if (in.readByte() != GROUP_FORMAT) {
-            return List.of(group);
-        }
-        List<Bytes> encoded = readList(in, ByteReader::readBytes);
-        in.requireEnd();
-        return encoded;
     }
 
     /** The entries that stand together as one of the log. */

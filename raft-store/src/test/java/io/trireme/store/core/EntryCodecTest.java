@@ -80,8 +80,9 @@ final class EntryCodecTest {
                                 new Command.Commit(
                                         Transaction.put(Bytes.utf8("key"), Bytes.utf8("value")))));
         for (int count = 1; count <= 3; count++) {
-            byte[] group =
-                    EntryCodec.group(Collections.nCopies(count, EntryCodec.encode(entry))).array();
+            ByteBuffer written =
+                    EntryCodec.group(Collections.nCopies(count, EntryCodec.encodeToBuffer(entry)));
+            byte[] group = Arrays.copyOf(written.array(), written.limit());
             var buffer =
                     ByteBuffer.allocate(group.length + 9)
                             .put(4, group)

@@ -19,11 +19,13 @@ import io.trireme.store.StoreException;
 import io.trireme.store.Transaction;
 import io.trireme.store.Watch;
 import io.trireme.store.ratis.config.StoreLimits;
+import io.trireme.store.ratis.files.DataFolder;
 
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +37,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /** Members that close, come back, lag behind or are alone. */
@@ -108,6 +111,76 @@ class RestartedMemberIT {
                 assertEquals(new Revision(101), found.revision());
             }
         }
+    }
+
+    /** Ratis 3.3.0 is reported to stay in its start then (RATIS-2661). */
+    @Test
+    void aGroupThatRestartsBeforeItsFirstConfigurationIsStoredElectsALeader() throws IOException {
+        try (var group = new TestGroup(folder, StoreLimits.DEFAULT, 3)) {
+            var voting = new AtomicBoolean();
+            CodeInjectionForTesting.put(
+                    "RaftServerImpl.requestVote",
+                    (id, _, _) -> {
+                        if (!voting.get() && group.ids().contains(id.toString())) {
+                            throw new IllegalStateException("the vote is lost");
+                        }
+                        return false;
+                    });
+            try {
+                group.ids().forEach(group::open);
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> group.ids().stream().allMatch(id -> takesPart(group, id)));
+                group.close();
+                try (Stream<Path> files = Files.walk(folder)) {
+                    assertTrue(files.noneMatch(file -> file.endsWith("raft-meta.conf")));
+                }
+                voting.set(true);
+
+                group.openAll();
+            } finally {
+                CodeInjectionForTesting.remove("RaftServerImpl.requestVote");
+            }
+
+            put(group.store(group.follower()), KEY, "1");
+            group.open().forEach(store -> assertEquals("1", read(store, KEY)));
+        }
+    }
+
+    private static boolean takesPart(TestGroup group, String id) {
+        return DataFolder.existing(group.dataFolder(id))
+                .record()
+                .enrollment()
+                .orElseThrow()
+                .takesPart();
+    }
+
+    /** Ratis 3.3.0 is reported to stop committing then, while its heartbeats succeed. */
+    @Test
+    void writesGoOnWhenBothFollowersOfTheQuorumAreAtTheEndOfASnapshot() {
+        try (var group = new TestGroup(folder, StoreLimits.DEFAULT, 5).openAll()) {
+            String first = group.awaitLeader();
+            List<String> lagging =
+                    group.ids().stream().filter(id -> !id.equals(first)).limit(2).toList();
+            lagging.forEach(group::close);
+            put(group.store(first), KEY, "1");
+            // It purges the log, so the members that return need a snapshot.
+            erase(group.store(first));
+            group.openIds().stream().filter(id -> !id.equals(first)).forEach(group::close);
+
+            lagging.forEach(group::open);
+
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptionsInstanceOf(StoreException.class)
+                    .untilAsserted(() -> put(group.store(first), KEY, "2"));
+            group.open().forEach(store -> assertEquals("2", read(store, KEY)));
+        }
+    }
+
+    private static void erase(RatisStore store) {
+        await().atMost(Duration.ofMinutes(1))
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsInstanceOf(StoreException.class)
+                .untilAsserted(() -> store.erase(store.currentRevision()));
     }
 
     @Test

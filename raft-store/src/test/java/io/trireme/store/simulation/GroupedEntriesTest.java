@@ -104,7 +104,7 @@ class GroupedEntriesTest {
     /** As the log gives them back. */
     private static List<Entry> logged(List<Entry> group) {
         return EntryCodec.decodeEntries(
-                EntryCodec.group(group.stream().map(EntryCodec::encode).toList()));
+                EntryCodec.group(group.stream().map(EntryCodec::encodeToBuffer).toList()));
     }
 
     private static List<EntryReply> apply(InMemoryRows rows, List<Entry> entries) {

@@ -5,8 +5,10 @@ import io.trireme.store.core.Entry;
 import io.trireme.store.core.EntryCodec;
 import io.trireme.store.simulation.Coverage.Situation;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -60,7 +62,10 @@ final class SimulatedLog {
         private final List<Committed> whenCommitted = new ArrayList<>();
 
         Optional<Bytes> payload() {
-            return Optional.of(EntryCodec.group(group));
+            ByteBuffer bytes =
+                    EntryCodec.group(
+                            group.stream().map(one -> ByteBuffer.wrap(one.array())).toList());
+            return Optional.of(Bytes.wrap(Arrays.copyOf(bytes.array(), bytes.limit())));
         }
     }
 

@@ -39,8 +39,10 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -149,8 +151,12 @@ final class PeerParserFuzzTest implements FuzzSuite {
                         .map(command ->
                                 EntryCodec.encode(new Entry(new UUID(1, 2), 3, List.of(command))))
                         .toList();
-        return Stream.concat(entries.stream(), Stream.of(EntryCodec.group(entries)))
-                .map(Bytes::array)
+        ByteBuffer group =
+                EntryCodec.group(
+                        entries.stream().map(one -> ByteBuffer.wrap(one.array())).toList());
+        return Stream.concat(
+                        entries.stream().map(Bytes::array),
+                        Stream.of(Arrays.copyOf(group.array(), group.limit())))
                 .toList();
     }
 

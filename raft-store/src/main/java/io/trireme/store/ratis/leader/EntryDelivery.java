@@ -154,10 +154,8 @@ public final class EntryDelivery {
             if (!reply.isSuccess()) {
                 return failed(reply.getException());
             }
-            if (reply.getMessage().size() > 0) {
-                return new Answered(Replies.decode(reply.getMessage()));
-            }
-            return own.await(entry, reply.getLogIndex(), limitNanos)
+            Optional<EntryReply> sent = Replies.find(reply.getMessage());
+            return (sent.isPresent() ? sent : own.await(entry, reply.getLogIndex(), limitNanos))
                     .<Attempt>map(Answered::new)
                     .orElseGet(() -> new Failed(true, new TimeoutException(LAGS)));
         } catch (ExecutionException e) {

@@ -151,10 +151,16 @@ public final class GroupCommit {
             throw new GroupMismatchException("the entry is for another cluster");
         }
         return submit(server, request)
-                .thenApply(reply ->
-                        reply.isSuccess() && reply.getMessage().size() > groupBytesMax
-                                ? success(request, Message.EMPTY, reply)
-                                : reply);
+                .thenApply(reply -> {
+                    if (!reply.isSuccess()) {
+                        return reply;
+                    }
+                    Message encoded = Replies.message(reply.getMessage().getContent());
+                    return success(
+                            request,
+                            encoded.size() > groupBytesMax ? Message.EMPTY : encoded,
+                            reply);
+                });
     }
 
     private static RaftClientReply success(
@@ -286,7 +292,7 @@ public final class GroupCommit {
                 sent.stream()
                         .map(one -> one.request().getMessage().getContent().asReadOnlyByteBuffer())
                         .toList();
-        return Replies.message(UnsafeByteOperations.unsafeWrap(EntryCodec.groupBuffers(entries)));
+        return Replies.message(UnsafeByteOperations.unsafeWrap(EntryCodec.group(entries)));
     }
 
     private RaftClientRequest request(RaftServer server, List<Proposal> sent) {

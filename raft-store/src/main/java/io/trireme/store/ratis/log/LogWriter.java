@@ -11,8 +11,8 @@ import java.util.List;
 
 /**
  * The changes of the log's files, in an order that {@link LogRecovery} can finish after a power
- * cut. Entries are durable after {@link #flush}. Every other change flushes them first, and is
- * durable when it returns. One thread at a time may call it.
+ * cut. Entries are durable after {@link #flush}. The other changes flush them first, and are
+ * durable when they return. One thread at a time may call it.
  */
 final class LogWriter implements Closeable {
     private static final byte[] ZEROS = new byte[64 << 10];
@@ -107,13 +107,12 @@ final class LogWriter implements Closeable {
         }
     }
 
-    /** Closes the open segment. */
+    /** Closes the open segment. A power cut may open it again, until the next one has started. */
     void finish() throws IOException {
         flush();
         open.file.truncate(writtenBytes);
         rename(open, written);
         open = null;
-        syncNames();
     }
 
     /** Removes an entry and all after it. Its segment is closed, or deleted if it is empty. */

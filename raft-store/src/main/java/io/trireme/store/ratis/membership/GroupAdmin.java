@@ -90,7 +90,8 @@ public final class GroupAdmin {
     boolean enroll(RaftPeer leader, Command.Enroll command) throws IOException {
         // Each attempt has its own session, because the command is idempotent.
         var entry = new Entry(UUID.randomUUID(), 1, List.of(command));
-        EntryReply reply = Replies.decode(write(leader, EntryCodec.encode(entry).array()));
+        EntryReply reply =
+                Replies.find(write(leader, EntryCodec.encode(entry).array())).orElseThrow();
         if (reply instanceof EntryReply.Applied(var outcomes)
                 && outcomes.getFirst() instanceof CommandOutcome.Enrolled(boolean accepted)) {
             return accepted;

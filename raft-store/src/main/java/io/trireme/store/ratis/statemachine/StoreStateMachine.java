@@ -186,7 +186,7 @@ public final class StoreStateMachine extends BaseStateMachine {
         }
         try {
             List<EntryReply> replies = apply(entry, proto.getStateMachineLogEntry());
-            return CompletableFuture.completedFuture(Replies.encode(replies));
+            return CompletableFuture.completedFuture(Replies.of(replies));
         } catch (RuntimeException | Error e) {
             // A member that failed alone must not go on: it would differ for ever.
             LOG.atError().addKeyValue("entry", entry).setCause(e).log("an entry cannot be applied");

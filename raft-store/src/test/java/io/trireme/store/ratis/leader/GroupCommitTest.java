@@ -1,9 +1,11 @@
 package io.trireme.store.ratis.leader;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -86,7 +88,7 @@ class GroupCommitTest {
                     RaftClientReply.newBuilder()
                             .setRequest(request)
                             .setSuccess()
-                            .setMessage(Replies.encode(replies))
+                            .setMessage(Replies.of(replies))
                             .build());
         }
     }
@@ -189,6 +191,25 @@ class GroupCommitTest {
     }
 
     @Test
+    void onlyAnotherMembersReplyIsEncoded() throws Exception {
+        Bytes entry = EntryCodec.encode(new Entry(new UUID(1, 1), 1, List.of()));
+        var applied = new EntryReply.Applied(List.of());
+        var own = propose(commits, entry);
+        var forwarded = commits.serve(server, request(GROUP, entry));
+
+        for (int count = 1; count <= 2; count++) {
+            Logged logged = awaitLogged(count);
+            var reply = RaftClientReply.newBuilder().setRequest(logged.request()).setSuccess();
+            logged.answer().complete(reply.setMessage(Replies.of(List.of(applied))).build());
+        }
+
+        assertSame(applied, reply(own));
+        assertArrayEquals(
+                EntryCodec.encode(applied).array(),
+                forwarded.get().getMessage().getContent().toByteArray());
+    }
+
+    @Test
     void aRequestOfAnotherGroupIsRefused() {
         var request = request(RaftGroupId.randomId(), Bytes.EMPTY);
 
@@ -228,7 +249,7 @@ class GroupCommitTest {
     }
 
     private static EntryReply reply(CompletableFuture<RaftClientReply> answer) throws Exception {
-        return Replies.decode(answer.get(60, SECONDS).getMessage());
+        return Replies.find(answer.get(60, SECONDS).getMessage()).orElseThrow();
     }
 
     @Test

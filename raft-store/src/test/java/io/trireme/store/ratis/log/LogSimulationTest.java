@@ -40,7 +40,6 @@ final class LogSimulationTest {
         "SYNC, flush-index, start",
         "SYNC, flush-index, resume",
         "SYNC_NAMES, '', start",
-        "SYNC_NAMES, '', finish",
         "SYNC_NAMES, '', truncate",
         "SYNC_NAMES, '', purge",
         "SYNC_NAMES, '', resume"

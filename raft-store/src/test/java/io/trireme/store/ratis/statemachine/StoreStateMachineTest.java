@@ -115,7 +115,7 @@ class StoreStateMachineTest {
                         .setServerRole(RaftPeerRole.FOLLOWER)
                         .setLogEntry(logged)
                         .build();
-        EntryReply reply = Replies.decode(machine.applyTransaction(context).join());
+        EntryReply reply = Replies.find(machine.applyTransaction(context).join()).orElseThrow();
         return assertInstanceOf(EntryReply.Applied.class, reply).outcomes().getFirst();
     }
 }
