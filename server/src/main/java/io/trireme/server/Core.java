@@ -70,7 +70,8 @@ record Core(
             Optional<ConfigSource.Loaded> loaded,
             InstantSource clock,
             RandomGenerator random,
-            Features features)
+            Features features,
+            StartPhases phases)
             throws IOException {
         // These come first, since they may find the configuration wrong.
         var issuer = TokenSigning.of(config);
@@ -89,12 +90,17 @@ record Core(
         var scheduler = BuiltInScheduler.of(config.scheduler());
         scheduler.metrics().ifPresent(features::addMetrics);
         var metrics = new SummingRegistry();
-        var definitions = BuiltInKinds.definitions();
-        var schemas = SchemaCatalog.builtIn();
+        phases.ended("configuration");
 
         var member = features.add(StoreMember.open(config, metrics));
         var store = member.store();
         certificates.onChange(config.raftCertificate(), store::reloadTls);
+        phases.ended("store");
+        // The members elect a leader meanwhile.
+        var definitions = BuiltInKinds.definitions();
+        var schemas = SchemaCatalog.builtIn();
+        phases.ended("schemas");
+
         var settings = features.add(SettingsWiring.open(loaded, store, clock));
         var encryption = features.add(new Encryption(config, store));
         var _ = encryption.fault().thenAccept(store.fault()::complete);
@@ -107,6 +113,8 @@ record Core(
             features.addMetrics(new EtcdCallMetrics(etcd.metrics()));
             certificates.onChange(config.etcdCertificate(), etcd::reloadTls);
         }
+
+        phases.ended("services");
 
         var resources =
                 features.closing(
@@ -136,6 +144,7 @@ record Core(
                                         monitoring::findApi,
                                         clock,
                                         random)));
+        phases.ended("resources");
         return new Core(
                 config,
                 clock,

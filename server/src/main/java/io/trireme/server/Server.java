@@ -65,6 +65,7 @@ public final class Server implements AutoCloseable {
     private static final String JOIN_USER = "system:serviceaccount:kube-system:node-controller";
 
     private final Features features = new Features();
+    private final StartPhases phases = new StartPhases(System::nanoTime);
     private CompletableFuture<Throwable> fault = new CompletableFuture<>();
     private final CompletableFuture<Void> firstReady = new CompletableFuture<>();
 
@@ -105,7 +106,7 @@ public final class Server implements AutoCloseable {
             throws IOException {
         var server = new Server(runners);
         try {
-            server.start(Core.open(config, loaded, clock, random, server.features));
+            server.start(Core.open(config, loaded, clock, random, server.features, server.phases));
             return server;
         } catch (RuntimeException | IOException e) {
             server.close();
@@ -184,12 +185,14 @@ public final class Server implements AutoCloseable {
         var api = openApi(core, resourceMetrics, operations.rotation(), positions);
         // Last, so that it is the first to stop: other servers wait for its Leases.
         addRoles(core);
+        phases.ended("api");
         features.startWhen(
                 StartupReadiness.logged(api::failingChecks),
                 cause -> stopped("controller manager and scheduler failed to start", cause));
     }
 
     private AutoCloseable advertise(Core core) throws InterruptedException {
+        phases.ready();
         core.backups().serverIsReady();
         firstReady.complete(null);
         return core.resources().advertise();
