@@ -74,7 +74,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <test>StoreSimulationTest</test>
+              <test>StoreSimulationTest,LogSimulationTest</test>
               <systemPropertyVariables>
                 <simulation.seeds>${simulation.seeds}</simulation.seeds>
                 <simulation.first>${simulation.first}</simulation.first>

@@ -82,7 +82,8 @@ final class EntryCodecTest {
         for (int count = 1; count <= 3; count++) {
             ByteBuffer written =
                     EntryCodec.group(Collections.nCopies(count, EntryCodec.encodeToBuffer(entry)));
-            byte[] group = Arrays.copyOf(written.array(), written.limit());
+            var group = new byte[written.remaining()];
+            written.get(group);
             var buffer =
                     ByteBuffer.allocate(group.length + 9)
                             .put(4, group)

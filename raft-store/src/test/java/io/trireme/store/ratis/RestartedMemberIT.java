@@ -130,7 +130,7 @@ class RestartedMemberIT {
                 group.ids().forEach(group::open);
                 await().atMost(Duration.ofMinutes(1))
                         .until(() -> group.ids().stream().allMatch(id -> takesPart(group, id)));
-                group.close();
+                group.ids().forEach(group::close);
                 try (Stream<Path> files = Files.walk(folder)) {
                     assertTrue(files.noneMatch(file -> file.endsWith("raft-meta.conf")));
                 }

@@ -207,7 +207,7 @@ final class LogSegmentFile {
     private static byte[] encodeSize(int size) {
         byte[] encoded = new byte[sizeBytes(size)];
         for (int i = 0; i < encoded.length; i++) {
-            encoded[i] = (byte) (size >>> 7 * i & 0x7f | (i + 1 < encoded.length ? 0x80 : 0));
+            encoded[i] = (byte) (((size >>> (7 * i)) & 0x7f) | (i + 1 < encoded.length ? 0x80 : 0));
         }
         return encoded;
     }

@@ -148,7 +148,7 @@ final class MemberFileTest {
         byte[] whole = FORMAT_7.getBytes(UTF_8);
         for (int at = 0; at < whole.length; at++) {
             byte[] flipped = whole.clone();
-            flipped[at] ^= (byte) (1 << at % Byte.SIZE);
+            flipped[at] ^= (byte) (1 << (at % Byte.SIZE));
             for (byte[] damaged : List.of(flipped, Arrays.copyOf(whole, at))) {
                 // Overwriting would make ext4 write the file to the disk each time.
                 Files.delete(root.resolve("member"));

@@ -108,7 +108,7 @@ final class LogSimulation {
         replaced.clear();
         assertHolds(given);
         assertEquals(end - 1, log.getFlushIndex());
-        acknowledged = end - 1;
+        acknowledged = log.getFlushIndex();
         term++;
     }
 

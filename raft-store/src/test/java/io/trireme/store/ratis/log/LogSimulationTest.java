@@ -15,7 +15,9 @@ import java.util.stream.LongStream;
 
 /** Many seeds of {@link LogSimulation}, chosen as those of the store's simulation are. */
 final class LogSimulationTest {
-    private static final long SEEDS = Long.getLong("simulation.seeds", 300);
+    /** A tenth as many, since each takes longer. */
+    private static final long SEEDS = Math.ceilDiv(Long.getLong("simulation.seeds", 3_000), 10);
+
     private static final long FIRST = Long.getLong("simulation.first", 1);
 
     @Test
