@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 
 /**
  * The verified files that a member begins with. They are found before RocksDB or Ratis open them:
- * both write as they do, and a directory that is refused must stay as it is.
+ * both write as they do, and refused data must stay as it is.
  *
  * @param log Ratis' folder of the group
  * @param hasLog whether that is there

@@ -53,6 +53,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -147,7 +148,7 @@ final class RaftMember implements AutoCloseable {
         RaftServer server = null;
         try {
             histories.checkBeforeStart(rpc.peers(), group.getPeers());
-            RaftFiles.discardUnformatted(start.log());
+            RaftFiles.prepare(start.log());
             server =
                     RaftServer.newBuilder()
                             .setServerId(RaftPeerId.valueOf(config.self()))
@@ -207,7 +208,7 @@ final class RaftMember implements AutoCloseable {
             own.joined();
             channel.signal().signal();
             LOG.atInfo().addKeyValue("member", server.getId()).log("Raft member started");
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             throw StartFailure.explain(start.config(), start.folder(), e);
         } finally {
             joining.set(false);

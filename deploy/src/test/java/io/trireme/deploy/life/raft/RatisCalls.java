@@ -62,10 +62,7 @@ public final class RatisCalls {
         return () -> {};
     }
 
-    @Replaces(STORE + "log.LogInstallation#install")
-    public static void skip(Object first, Object second, Object third, Object fourth) {}
-
-    @Replaces(STORE + "monitor.HealthMonitor#start")
+    @Replaces({STORE + "log.LogInstallation#install", STORE + "monitor.HealthMonitor#start"})
     public static void skip(Object first, Object second, Object third) {}
 
     @Replaces(STORE + "rpc.LearnerTimer#end")

@@ -17,7 +17,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.TreeMap;
-import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -30,7 +29,7 @@ import java.util.stream.Stream;
 public final class DataFolder {
     private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
     private final Path root;
-    private final Lock updating = new ReentrantLock();
+    private final ReentrantLock updating = new ReentrantLock();
     private volatile ClusterVersion version = ClusterVersion.INITIAL;
 
     private DataFolder(Path root) {

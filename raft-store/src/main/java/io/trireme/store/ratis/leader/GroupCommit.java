@@ -42,7 +42,8 @@ import java.util.function.LongSupplier;
  * through the log go together as its next one. What an entry of the log costs, two messages and a
  * flush on each member, is so shared by all that wait.
  *
- * <p>On a member that does not lead, Ratis refuses them at once.
+ * <p>On a member that does not lead, Ratis refuses them. While the leader's disk stalls, one group
+ * waits for it, and callers rely on their own deadlines.
  */
 public final class GroupCommit {
     private final RaftGroupId group;

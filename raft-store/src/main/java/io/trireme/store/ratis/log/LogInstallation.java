@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 
 /** The one place where {@link StoreLog} meets Ratis 3.3, which has no factory for a log. */
 public final class LogInstallation {
@@ -28,16 +27,11 @@ public final class LogInstallation {
      * Opens a member's log, and gives it to Ratis in place of its own. This must be the last step
      * of the state machine's initialization: the checkpoint is known, and Ratis has no log yet.
      */
-    public static void install(
-            RaftServer.Division division,
-            LogDisk disk,
-            StoreMetrics metrics,
-            Consumer<Throwable> onFault)
+    public static void install(RaftServer.Division division, LogDisk disk, StoreMetrics metrics)
             throws IOException {
         RaftStorage storage = division.getRaftStorage();
         Path group = storage.getStorageDir().getRoot().toPath();
-        // A killed process may not have synced the checkpoint that replaces the log.
-        DataFolder.sync(storage.getStorageDir().getStateMachineDir().toPath());
+        // Ratis syncs none of the directories that it creates.
         DataFolder.sync(group);
         DataFolder.sync(group.getParent());
         DataFolder.sync(group.getParent().getParent());
@@ -56,7 +50,10 @@ public final class LogInstallation {
                                 background,
                                 CompletableFuture.delayedExecutor(1, SECONDS, background),
                                 () -> PrivateMember.UPDATE_COMMIT.call(division),
-                                onFault));
+                                fault ->
+                                        division.getStateMachine()
+                                                .event()
+                                                .notifyLogFailed(fault, null)));
         Object state = PrivateMember.SERVER_STATE.get(division);
         log.open(
                 log.getSnapshotIndex(),

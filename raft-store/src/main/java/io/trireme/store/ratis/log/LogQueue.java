@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 /**
  * The log's changes that wait for the disk. Whichever thread calls {@link #sync} writes all of them
  * in order, and they share one flush. Their number is bounded by the callers: a leader has a limit
- * on entries in flight, and a follower's connection waits for its entries.
+ * on entries in flight, and a follower takes none while its disk stalls.
  */
 final class LogQueue implements Closeable {
     private final LogWriter writer;
@@ -37,7 +37,7 @@ final class LogQueue implements Closeable {
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
 
     /**
-     * @param onDurable runs before any later change is written, and must not block
+     * @param onDurable runs after the flush, in the order of the changes, and must not block
      */
     private record Change(
             CheckedRunnable<IOException> write, Runnable onDurable, CompletableFuture<Void> done) {}

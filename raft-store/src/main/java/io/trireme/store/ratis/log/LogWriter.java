@@ -12,7 +12,7 @@ import java.util.List;
 /**
  * The changes of the log's files, in an order that {@link LogRecovery} can finish after a power
  * cut. Entries are durable after {@link #flush}. The other changes flush them first, and are
- * durable when they return. One thread at a time may call it.
+ * durable when they return, except {@link #finish}. One thread at a time may call it.
  */
 final class LogWriter implements Closeable {
     private static final byte[] ZEROS = new byte[64 << 10];

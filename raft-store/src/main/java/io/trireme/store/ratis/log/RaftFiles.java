@@ -87,10 +87,11 @@ public final class RaftFiles {
         }
     }
 
-    /** Deletes what an interrupted first start has left, so that Ratis can format it again. */
-    public static void discardUnformatted(Path group) throws IOException {
+    /** Makes the checkpoints durable, or deletes what an interrupted first start has left. */
+    public static void prepare(Path group) throws IOException {
         if (exist(group)) {
-            Files.createDirectories(group.resolve("sm"));
+            // A killed process may not have synced the checkpoint that replaces the log.
+            DataFolder.sync(Files.createDirectories(group.resolve("sm")));
         } else {
             DataFolder.deleteTree(group);
         }

@@ -36,7 +36,7 @@ import java.util.function.LongSupplier;
  *
  * <p>A change takes effect in memory at once, under this object's monitor, and is queued for the
  * disk. Its future completes when it is durable, and the flush index never counts an entry that is
- * not. No lock that a reader, a heartbeat or a vote needs is held while the disk is written.
+ * not. Entries are written under no lock that a heartbeat or a reader of recent entries needs.
  */
 public final class StoreLog extends RaftLogBase {
     /** The newest entries stay in memory whatever their size, so that sending them cannot block. */

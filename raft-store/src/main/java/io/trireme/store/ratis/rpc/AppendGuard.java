@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 
 /**
  * A follower's handling of entries. The thread that received them appends and syncs them.
@@ -27,13 +28,16 @@ import java.util.concurrent.locks.ReentrantLock;
 final class AppendGuard {
     private final RaftServer server;
     private final Duration limit;
+    private final BooleanSupplier diskStalls;
     private final ReentrantLock appending = new ReentrantLock();
     private final ElectionPause elections = new ElectionPause();
 
     /**
      * @param limit for the end of a learner's election timer
+     * @param diskStalls whether the log has been waiting for its disk for long
      */
-    AppendGuard(RaftServer server, Duration limit) {
+    AppendGuard(RaftServer server, Duration limit, BooleanSupplier diskStalls) {
+        this.diskStalls = diskStalls;
         this.server = server;
         this.limit = limit;
     }
@@ -49,6 +53,10 @@ final class AppendGuard {
             var heard = server.appendEntriesAsync(request);
             elections.adjust(division, request.getInitializing());
             return heard;
+        }
+        // Each repeated message would hold a thread and its entries until the disk returns.
+        if (diskStalls.getAsBoolean()) {
+            throw new IOException("the disk of " + server.getId() + " has stalled");
         }
         if (request.getEntriesList().stream().anyMatch(LogEntryProto::hasConfigurationEntry)) {
             LearnerTimer.end(division, limit);

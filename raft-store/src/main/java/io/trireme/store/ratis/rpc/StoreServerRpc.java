@@ -55,7 +55,11 @@ final class StoreServerRpc implements RaftServerRpc {
 
     @Override
     public void start() {
-        var guard = new AppendGuard(server, limit);
+        var guard =
+                new AppendGuard(
+                        server,
+                        limit,
+                        () -> parts.metrics().logProgress().stallMillis() > limit.toMillis());
         var snapshots = new SnapshotReceiver(new SnapshotTarget(server, guard, parts.history()));
         try {
             listener =

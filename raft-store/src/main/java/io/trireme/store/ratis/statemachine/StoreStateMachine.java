@@ -105,8 +105,7 @@ public final class StoreStateMachine extends BaseStateMachine {
                     LogInstallation.install(
                             division,
                             new LogDirectory(storage.getStorageDir().getCurrentDir().toPath()),
-                            state.metrics(),
-                            onFault);
+                            state.metrics());
                 });
     }
 
@@ -281,7 +280,7 @@ public final class StoreStateMachine extends BaseStateMachine {
         onLeaderChange.run();
     }
 
-    /** Ratis could not write its log. */
+    /** The log cannot be written. */
     @Override
     public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
         onFault.accept(cause);

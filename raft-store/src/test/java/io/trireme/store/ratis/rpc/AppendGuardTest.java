@@ -168,6 +168,17 @@ final class AppendGuardTest {
         await().until(() -> onSimulatedDisk.metrics.logProgress().stallMillis() > 0);
     }
 
+    @Test
+    void aFollowerWhoseDiskHasStalledTakesHeartbeatsButNoEntries() throws Exception {
+        var _ = startOnSimulatedDisk();
+        var guarded = new AppendGuard(follower.server(), TestFollower.LIMIT, () -> true);
+
+        success(guarded.appendEntries(follower.entries(1, -1)));
+        assertThrows(IOException.class, () -> guarded.appendEntries(follower.entries(1, 1)));
+
+        assertEquals(0, log().getNextIndex());
+    }
+
     /** Ratis does so with chained appends, its default, which the store does not use. */
     @Test
     void whatRatisAcknowledgesWithoutHavingItIsRefused() throws Exception {
@@ -192,7 +203,7 @@ final class AppendGuardTest {
         var answers = new HashMap<String, Object>();
         answers.put("getDivision", follower.division());
         answers.put("appendEntriesAsync", CompletableFuture.completedFuture(reply));
-        return new AppendGuard(fake(RaftServer.class, answers), TestFollower.LIMIT);
+        return new AppendGuard(fake(RaftServer.class, answers), TestFollower.LIMIT, () -> false);
     }
 
     private static void assertRefused(CompletableFuture<AppendEntriesReplyProto> reply) {

@@ -74,8 +74,7 @@ final class TestFollower implements AutoCloseable {
         public void initialize(RaftServer server, RaftGroupId id, RaftStorage storage)
                 throws IOException {
             super.initialize(server, id, storage);
-            LogInstallation.install(
-                    server.getDivision(id), disk(storage), metrics, Assertions::fail);
+            LogInstallation.install(server.getDivision(id), disk(storage), metrics);
         }
     }
 
@@ -127,7 +126,7 @@ final class TestFollower implements AutoCloseable {
                         .setOption(RaftStorage.StartupOption.FORMAT)
                         .setStateMachine(stateMachine)
                         .build();
-        return new AppendGuard(server, LIMIT);
+        return new AppendGuard(server, LIMIT, () -> false);
     }
 
     RaftServer server() {
