@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A server with a damaged log is killed after each stage of its repair, and needs no administrator.
+ * A server with a damaged log is killed after each change of its record, and so after each stage of
+ * its repair. It needs no administrator.
  */
 @ExtendWith(Simulated.class)
 final class SelfRepairSimulationTest {
@@ -27,7 +28,7 @@ final class SelfRepairSimulationTest {
                 Crash.allOf(whole.writes()).stream()
                         .filter(crash ->
                                 crash.kind() == Crash.Kind.KILL
-                                        && whole.writes().get(crash.write()).endsWith("/repair"))
+                                        && whole.writes().get(crash.write()).endsWith("/member"))
                         .toList();
         assertTrue(crashes.size() >= RepairRecord.Stage.values().length, whole.writes()::toString);
 

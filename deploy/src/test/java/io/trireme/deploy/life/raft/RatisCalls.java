@@ -65,6 +65,10 @@ public final class RatisCalls {
     @Replaces({STORE + "log.LogInstallation#install", STORE + "monitor.HealthMonitor#start"})
     public static void skip(Object first, Object second, Object third) {}
 
+    /** The model's log has no closed segments. */
+    @Replaces(STORE + "LogRetention#purge")
+    public static void skip(Object retention, Object division, long firstNeeded) {}
+
     @Replaces(STORE + "rpc.LearnerTimer#end")
     public static void skip(Object first, Object second) {}
 
