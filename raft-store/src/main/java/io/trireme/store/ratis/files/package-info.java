@@ -1,6 +1,6 @@
 /**
- * A member's data directory ({@link io.trireme.store.ratis.files.DataFolder}): its identity file,
- * its checkpoints, free disk space, and checks of Ratis' files before Ratis reads them. Each reason
- * why a directory cannot be used is an exception with a message for the operator.
+ * A member's data directory ({@link io.trireme.store.ratis.files.DataFolder}): its member record,
+ * its checkpoints, its stored members and free disk space. Each reason why a directory cannot be
+ * used is an exception with a message for the operator.
  */
 package io.trireme.store.ratis.files;
