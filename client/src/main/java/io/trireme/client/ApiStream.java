@@ -1,5 +1,7 @@
 package io.trireme.client;
 
+import io.trireme.api.codec.WatchItem;
+
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -17,6 +19,11 @@ public interface ApiStream extends AutoCloseable {
      *     line length limit is exceeded
      */
     Optional<byte[]> nextLine() throws InterruptedException;
+
+    /** As {@link #nextLine}, for a watch. A reader uses only one of the two. */
+    default Optional<WatchItem> nextItem() throws InterruptedException {
+        return nextLine().map(WatchItem.Line::new);
+    }
 
     /** Closes the response and wakes a waiting {@link #nextLine}; thread-safe and idempotent. */
     @Override

@@ -3,6 +3,7 @@ package io.trireme.client;
 import static java.util.Objects.requireNonNull;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.trireme.api.codec.WatchItem;
 import io.trireme.client.json.StatusReader;
 import io.trireme.client.json.WatchEventReader;
 
@@ -42,9 +43,15 @@ public final class ObjectWatch<T extends HasMetadata> implements AutoCloseable {
      * @throws ApiUnreachableException when the connection broke
      */
     public Optional<WatchedEvent<T>> next() throws InterruptedException {
-        for (var line = stream.nextLine(); line.isPresent(); line = stream.nextLine()) {
-            if (line.get().length > 0) {
-                return Optional.of(WatchEventReader.read(line.get(), type));
+        for (var item = stream.nextItem(); item.isPresent(); item = stream.nextItem()) {
+            switch (item.get()) {
+                case WatchItem.Line(byte[] json) when json.length == 0 -> {}
+                case WatchItem.Line(byte[] json) -> {
+                    return Optional.of(WatchEventReader.read(json, type));
+                }
+                case WatchItem.Stored stored -> {
+                    return Optional.of(WatchEventReader.read(stored, type));
+                }
             }
         }
         return Optional.empty();

@@ -1,5 +1,8 @@
 package io.trireme.apiserver;
 
+import io.trireme.api.codec.WatchItem;
+
+import java.util.List;
 import java.util.Optional;
 
 /** The part of a streamed body that an event loop can send for its writer. */
@@ -14,4 +17,14 @@ public interface BodySource {
      *     the writer's thread
      */
     Optional<byte[]> poll(Runnable onMore);
+
+    /**
+     * As {@link #poll}, for a reader in this process that takes a watch's objects as they are
+     * stored.
+     *
+     * @return empty if the next step needs the writer's thread
+     */
+    default Optional<List<WatchItem>> pollStored(Runnable onMore) {
+        return Optional.empty();
+    }
 }

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.Json;
+import io.trireme.api.codec.WatchItem;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.BodySink;
@@ -157,6 +158,25 @@ final class RelayedWatchTest {
         assertSame(one.poll().orElseThrow(), other.poll().orElseThrow());
         one.handBack();
         assertEquals(List.of("a", "b", "c"), one.names());
+    }
+
+    @Test
+    void inProcessWatchesShareTheStoredBytes() throws Exception {
+        var one = new SteppedWatch();
+        var other = new SteppedWatch();
+        create("a", 1);
+
+        var event = (WatchItem.Stored) one.source.pollStored(() -> {}).orElseThrow().getFirst();
+
+        var same = (WatchItem.Stored) other.source.pollStored(() -> {}).orElseThrow().getFirst();
+        assertSame(event.json(), same.json());
+        assertEquals("ADDED", event.type());
+        assertEquals(
+                registry.call("GET", MAPS + "/a", "")
+                        .json()
+                        .at("/metadata/resourceVersion")
+                        .asString(),
+                Long.toString(event.revision()));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.trireme.client.json;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
+import io.trireme.api.codec.WatchItem;
 import io.trireme.api.codec.WithoutManagedFields;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.WatchedEvent;
@@ -11,7 +12,7 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.JsonNode;
 
-/** Reads one line of a watch. */
+/** Reads one event of a watch. */
 public final class WatchEventReader {
     private WatchEventReader() {}
 
@@ -25,6 +26,16 @@ public final class WatchEventReader {
         } catch (JacksonException | IllegalArgumentException e) {
             throw new MalformedObjectException(type, e);
         }
+    }
+
+    /**
+     * @throws MalformedObjectException if the object is not of this type
+     */
+    public static <T extends HasMetadata> WatchedEvent<T> read(
+            WatchItem.Stored event, Class<T> type) {
+        T object = ObjectCodec.read(event.json(), type);
+        object.getMetadata().setResourceVersion(Long.toString(event.revision()));
+        return new WatchedEvent<>(WatchedEvent.Kind.valueOf(event.type()), object);
     }
 
     private static <T extends HasMetadata> WatchedEvent<T> read(JsonParser parser, Class<T> type) {

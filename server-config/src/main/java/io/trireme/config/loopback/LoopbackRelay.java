@@ -1,11 +1,15 @@
 package io.trireme.config.loopback;
 
+import io.trireme.api.codec.WatchItem;
 import io.trireme.apiserver.BodySource;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * One call of {@link io.trireme.apiserver.BodySink#relay}. The stream's reader polls the source in
@@ -53,12 +57,21 @@ final class LoopbackRelay {
     }
 
     /** Takes the bytes that are ready. There are none once the relay has ended. */
-    synchronized byte[] poll() {
+    byte[] poll() {
+        return take(source::poll).orElse(NOTHING);
+    }
+
+    /** As {@link #poll}, but takes events. */
+    List<WatchItem> pollStored() {
+        return take(source::pollStored).orElse(List.of());
+    }
+
+    private synchronized <T> Optional<T> take(Function<Runnable, Optional<T>> poll) {
         if (ended.getCount() > 0) {
             try {
-                var chunk = source.poll(onMore);
-                if (chunk.isPresent()) {
-                    return chunk.get();
+                Optional<T> ready = poll.apply(onMore);
+                if (ready.isPresent()) {
+                    return ready;
                 }
             } catch (RuntimeException | Error e) {
                 // The source may have skipped events, so the stream must not continue.
@@ -66,7 +79,7 @@ final class LoopbackRelay {
             }
             end();
         }
-        return NOTHING;
+        return Optional.empty();
     }
 
     /** Waits for a poll in progress, and prevents further ones. */

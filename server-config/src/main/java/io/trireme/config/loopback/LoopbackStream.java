@@ -1,5 +1,6 @@
 package io.trireme.config.loopback;
 
+import io.trireme.api.codec.WatchItem;
 import io.trireme.apiserver.BodySink;
 import io.trireme.apiserver.BodySource;
 import io.trireme.apiserver.BodyWriter;
@@ -12,14 +13,17 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.SortedMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * A streaming reply read by lines. The server's writer runs on a virtual thread of its own and is
@@ -50,6 +54,7 @@ final class LoopbackStream implements ApiStream {
 
     private final Semaphore room = new Semaphore(CHUNKS_MAX);
     private final LineSplitter lines = new LineSplitter();
+    private final Queue<WatchItem> stored = new ArrayDeque<>();
     private final List<Runnable> closeActions = new ArrayList<>();
     private volatile Optional<LoopbackRelay> lastRelay = Optional.empty();
     private volatile boolean closed;
@@ -103,8 +108,20 @@ final class LoopbackStream implements ApiStream {
 
     @Override
     public Optional<byte[]> nextLine() throws InterruptedException {
+        return next(relay -> lines.add(relay.poll()));
+    }
+
+    @Override
+    public Optional<WatchItem> nextItem() throws InterruptedException {
+        return next(relay -> stored.addAll(relay.pollStored()))
+                .<WatchItem>map(WatchItem.Line::new)
+                .or(() -> Optional.ofNullable(stored.poll()));
+    }
+
+    /** Waits for a line, or for stored events. No line is taken while those remain. */
+    private Optional<byte[]> next(Consumer<LoopbackRelay> poll) throws InterruptedException {
         var line = lines.next();
-        while (line.isEmpty()) {
+        while (line.isEmpty() && stored.isEmpty()) {
             if (ended) {
                 return lines.last();
             }
@@ -116,7 +133,7 @@ final class LoopbackStream implements ApiStream {
                     room.release();
                     lines.add(content);
                 }
-                case Piece.Ready(var relay) -> lines.add(relay.poll());
+                case Piece.Ready(var relay) -> poll.accept(relay);
                 case Piece.End(var failure) -> {
                     ended = true;
                     if (failure.isPresent()) {

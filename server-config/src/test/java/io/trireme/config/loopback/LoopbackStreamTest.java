@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.api.codec.WatchItem;
 import io.trireme.apiserver.BodySource;
 import io.trireme.client.ApiUnreachableException;
 
@@ -201,5 +202,48 @@ final class LoopbackStreamTest {
         stream.close();
 
         assertTrue(returned.await(1, TimeUnit.MINUTES));
+    }
+
+    @Test
+    void storedEventsKeepTheirPlaceBetweenLines() throws InterruptedException {
+        var event = new WatchItem.Stored("ADDED", bytes("{}"), 7);
+        var polls =
+                List.of(
+                                Optional.of(List.<WatchItem>of(event, event)),
+                                Optional.<List<WatchItem>>empty())
+                        .iterator();
+        var source =
+                new BodySource() {
+                    @Override
+                    public Optional<byte[]> poll(Runnable onMore) {
+                        onMore.run();
+                        return Optional.of(new byte[0]);
+                    }
+
+                    @Override
+                    public Optional<List<WatchItem>> pollStored(Runnable onMore) {
+                        onMore.run();
+                        return polls.next();
+                    }
+                };
+        var stream =
+                LoopbackStream.start(
+                        200,
+                        new TreeMap<>(),
+                        sink -> {
+                            sink.write(bytes("before\n"));
+                            assertTrue(sink.relay(source, FOREVER));
+                            sink.write(bytes("after\n"));
+                        });
+
+        var seen = new ArrayList<Object>();
+        for (var item = stream.nextItem(); item.isPresent(); item = stream.nextItem()) {
+            seen.add(
+                    item.get() instanceof WatchItem.Line(byte[] json)
+                            ? new String(json, StandardCharsets.UTF_8)
+                            : item.get());
+        }
+
+        assertEquals(List.of("before", event, event, "after"), seen);
     }
 }

@@ -3,6 +3,7 @@ package io.trireme.apiserver.registry.read;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.Json;
+import io.trireme.api.codec.WatchItem;
 import io.trireme.api.codec.protobuf.Envelope;
 import io.trireme.api.codec.protobuf.WatchFrame;
 import io.trireme.api.table.TablePrinter;
@@ -281,6 +282,17 @@ public final class Renderer {
         var out = new ByteArrayOutputStream(expectedBytes);
         appendEvent(form, type, object, withColumns, out);
         return out.toByteArray();
+    }
+
+    /** As {@link #event}, in JSON and without a Table or a conversion, for this process. */
+    WatchItem stored(ReplyForm form, CacheEvent.Type type, StoredObject object) {
+        byte[] json = object.json().bytes();
+        if (form.shape() == ReplyForm.Shape.METADATA) {
+            var partial = new ByteArrayOutputStream(1024);
+            appendPartial(form, object, partial);
+            json = partial.toByteArray();
+        }
+        return new WatchItem.Stored(type.toString(), json, object.revision().value());
     }
 
     /** Appends {@link #event}. */

@@ -1,5 +1,6 @@
 package io.trireme.apiserver.registry.read;
 
+import io.trireme.api.codec.WatchItem;
 import io.trireme.apiserver.registry.cache.CacheEvent;
 import io.trireme.apiserver.registry.object.ObjectView;
 import io.trireme.apiserver.registry.object.StoredObject;
@@ -134,6 +135,16 @@ final class WatchLines {
                                             new Several(events.size(), form, selection),
                                             () -> joined(events));
         };
+    }
+
+    /** The light events that concern the selection, with their objects as they are stored. */
+    List<WatchItem> stored(List<CacheEvent> events) {
+        var items = new ArrayList<WatchItem>(events.size());
+        for (var event : events) {
+            shown(event)
+                    .ifPresent(one -> items.add(renderer.stored(form, one.type(), one.object())));
+        }
+        return items;
     }
 
     private byte[] joined(List<CacheEvent> events) {

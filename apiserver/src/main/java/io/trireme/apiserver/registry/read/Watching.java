@@ -3,6 +3,7 @@ package io.trireme.apiserver.registry.read;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 
+import io.trireme.api.codec.WatchItem;
 import io.trireme.api.kinds.core.NodePeerView;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
@@ -10,6 +11,7 @@ import io.trireme.api.status.StatusObject;
 import io.trireme.api.text.GoText;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.BodySink;
+import io.trireme.apiserver.BodySource;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.registry.cache.CacheEvent;
 import io.trireme.apiserver.registry.cache.CacheFeed;
@@ -184,7 +186,7 @@ public final class Watching {
     }
 
     /** One watch. */
-    private final class Session {
+    private final class Session implements BodySource {
         private final Resource resource;
         private final Counter terminated;
         private final Renderer renderer;
@@ -296,7 +298,7 @@ public final class Watching {
                 // Read before the events: what comes up to here is in them.
                 var progress = feed.progress();
                 var wait = due ? Duration.ZERO : min(Duration.ofNanos(wake), BOOKMARK_INTERVAL);
-                if (!due && !start.cursor().isBehind() && sink.relay(this::poll, wait)) {
+                if (!due && !start.cursor().isBehind() && sink.relay(this, wait)) {
                     if (!sink.isOpen()) {
                         return;
                     }
@@ -322,19 +324,36 @@ public final class Watching {
         }
 
         /** Runs on an event loop, while the watch's thread sleeps. */
-        private Optional<byte[]> poll(Runnable onMore) {
-            return start.cursor()
-                    .poll(lines::areLight, onMore)
-                    .filter(_ -> !resource.view().superseded())
-                    .map(this::encode);
+        @Override
+        public Optional<byte[]> poll(Runnable onMore) {
+            return pollLight(onMore)
+                    .map(events -> {
+                        byte[] bytes = lines.lines(events);
+                        noteSent(events, bytes.length);
+                        return bytes;
+                    });
         }
 
-        private byte[] encode(List<CacheEvent> events) {
-            byte[] bytes = lines.lines(events);
-            if (bytes.length > 0) {
+        @Override
+        public Optional<List<WatchItem>> pollStored(Runnable onMore) {
+            return pollLight(onMore)
+                    .map(events -> {
+                        List<WatchItem> items = lines.stored(events);
+                        noteSent(events, items.size());
+                        return items;
+                    });
+        }
+
+        private Optional<List<CacheEvent>> pollLight(Runnable onMore) {
+            return start.cursor()
+                    .poll(lines::areLight, onMore)
+                    .filter(_ -> !resource.view().superseded());
+        }
+
+        private void noteSent(List<CacheEvent> events, int size) {
+            if (size > 0) {
                 sentRevision = Math.max(sentRevision, events.getLast().revision().value());
             }
-            return bytes;
         }
 
         private void sendBookmark(Revision progress) throws IOException {
