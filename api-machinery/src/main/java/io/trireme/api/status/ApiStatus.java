@@ -92,7 +92,11 @@ public record ApiStatus(int code, String reason, String message, Optional<Detail
 
     /** 429; the client should try again in a second. */
     public static ApiStatus tooManyRequests(String message) {
-        var details = new Details("", "", "", "", List.of(), 1);
+        return tooManyRequests(message, 1);
+    }
+
+    public static ApiStatus tooManyRequests(String message, int retryAfterSeconds) {
+        var details = new Details("", "", "", "", List.of(), retryAfterSeconds);
         return new ApiStatus(429, "TooManyRequests", message, Optional.of(details));
     }
 

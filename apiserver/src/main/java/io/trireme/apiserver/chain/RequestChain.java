@@ -36,7 +36,7 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
- * The path of a request: info → authentication → audit → impersonation → load shedding → flow
+ * The path of a request: info → load shedding → authentication → audit → impersonation → flow
  * control → authorization → handler. Failures of every step become replies here, by {@link
  * StatusReplies}.
  */
@@ -132,6 +132,18 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         authentication.requireOfNodes(precondition);
     }
 
+    @Override
+    public Optional<Place> enter(ApiRequest request) {
+        RequestInfo info;
+        try {
+            info = RequestInfo.of(request);
+        } catch (RuntimeException _) {
+            return Optional
+                    .empty(); // It fails again on its thread, which responds with the reason.
+        }
+        return shedding.enter(request, info);
+    }
+
     /** From the wire: whoever it is has to show it. */
     @Override
     public void handle(ApiRequest request, Target target) throws IOException, InterruptedException {
@@ -171,6 +183,13 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
             return;
         }
         boolean served = info.resourceRequest() && isServed.test(info);
+        if (!inProcess && LoadShedding.mustDrop()) {
+            var rejection = failures.of(shedding.reject(request, info), request);
+            metrics.terminated(request, info, served, rejection.status());
+            metrics.done(request, info, served, rejection.status(), 0, new WaitingTime());
+            target.send(withId(rejection, id, UnaryOperator.identity()));
+            return;
+        }
         int code = 0;
         var audit = auditor.begin(id, request, info);
         boolean bodyPending = false;
@@ -186,6 +205,9 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
                             id,
                             held.flowHeaders);
             code = reply.status();
+            if (!inProcess) {
+                LoadShedding.leave();
+            }
             if (held.terminated) {
                 metrics.terminated(request, info, served, code);
             }
@@ -263,10 +285,11 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         } catch (RuntimeException | InterruptedException e) {
             var reply = failures.of(e, request);
             boolean late = deadline.hasExpired();
-            held.terminated =
-                    late
-                            || e instanceof InterruptedException
-                            || (reply.status() == 429 && !held.admitted);
+            boolean rejected = reply.status() == 429 && !held.admitted;
+            held.terminated = late || e instanceof InterruptedException || rejected;
+            if (rejected && held.client.isPresent()) {
+                reply = failures.of(shedding.reject(request, info), request);
+            }
             if (reply.status() == 500 && !(e instanceof ApiStatusException)) {
                 audit.panicked();
             }
@@ -300,20 +323,19 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         var user = impersonated.map(ImpersonatedUser::user).orElse(caller);
         var route = flowControl.classify(info, user);
         held.flowHeaders = route::addTo;
-        ScopedValue.CallableOp<ApiReply, InterruptedException> steps =
-                () -> {
-                    held.permit = concurrency.enter(route, request, info, user);
-                    LoadShedding.requireClient();
-                    try (var _ = concurrency.enterSetup(route, request, info, user)) {
-                        authorization.check(Attributes.of(info, user, request.query()));
-                        audit.authorized();
-                        held.admitted = true;
-                        return handler.handle(BearerProtocol.takenFrom(request), info, user);
-                    }
-                };
-        return held.client.isPresent()
-                ? shedding.run(request, info, user, held.client.get(), steps)
-                : steps.call();
+        if (held.client.isPresent()) {
+            shedding.authenticated(request, user);
+        }
+        held.permit = concurrency.enter(route, request, info, user);
+        if (LoadShedding.mustDrop()) {
+            throw FlowControl.tooManyRequests();
+        }
+        try (var _ = concurrency.enterSetup(route, request, info, user)) {
+            authorization.check(Attributes.of(info, user, request.query()));
+            audit.authorized();
+            held.admitted = true;
+            return handler.handle(BearerProtocol.takenFrom(request), info, user);
+        }
     }
 
     /**

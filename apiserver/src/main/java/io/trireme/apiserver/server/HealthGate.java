@@ -109,6 +109,11 @@ final class HealthGate implements RequestHandler, AutoCloseable {
     }
 
     @Override
+    public Optional<Place> enter(ApiRequest request) {
+        return api.enter(request);
+    }
+
+    @Override
     public boolean takesBodyAsItComes(String target) {
         return api.takesBodyAsItComes(target);
     }

@@ -4,6 +4,7 @@ import io.trireme.apiserver.ApiRequest;
 import io.trireme.serving.http.RequestHandler;
 
 import java.io.IOException;
+import java.util.Optional;
 
 /** Serves the public files, and passes every other request to the API. */
 record PublicFilesHandler(PublicFiles files, RequestHandler api) implements RequestHandler {
@@ -15,6 +16,11 @@ record PublicFilesHandler(PublicFiles files, RequestHandler api) implements Requ
         } else {
             api.handle(request, target);
         }
+    }
+
+    @Override
+    public Optional<Place> enter(ApiRequest request) {
+        return api.enter(request);
     }
 
     @Override

@@ -1,85 +1,74 @@
 package io.trireme.apiserver.chain;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.api.status.ApiStatusException;
-import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.metrics.LabelledMetrics;
-import io.trireme.serving.http.RequestHandler.Target;
+import io.trireme.serving.http.RequestHandler.Place;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.lang.ScopedValue.CallableOp;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 final class LoadSheddingTest {
     private static final String PODS = "/api/v1/pods";
-    private static final ApiReply OK = new ApiReply.Full(200, HttpHeaders.EMPTY, new byte[0]);
+    private static final Duration WAIT_MAX = Duration.ofSeconds(15);
 
+    private long seconds;
     private final LoadShedding shedding =
             new LoadShedding(
-                    new RequestLimits(1, 1, 1, 1, Duration.ofMillis(4)),
+                    new RequestLimits(1, 1, 1, 1, Duration.ofMinutes(1)),
                     new LabelledMetrics(),
-                    () -> 0);
-    private final Client client = new Client();
+                    () -> seconds * 1_000_000_000);
 
-    private static final class Client implements Target {
-        final CompletableFuture<Void> gone = new CompletableFuture<>();
-
-        @Override
-        public void send(ApiReply reply) {
-            throw new AssertionError("this step sends nothing");
-        }
-
-        @Override
-        public void whenClientGone(Runnable action) {
-            var _ = gone.thenRun(action);
-        }
+    private static ApiRequest request(String token, String path) {
+        return ApiRequest.get(path).withHeaders(HttpHeaders.of("Authorization", "Bearer " + token));
     }
 
-    private ApiReply run(
-            String user, String path, Client from, CallableOp<ApiReply, InterruptedException> steps)
-            throws InterruptedException {
-        var request = ApiRequest.get(path);
-        return shedding.run(request, RequestInfo.of(request), User.of(user), from, steps);
+    private Optional<Place> enter(String token, String path) {
+        var request = request(token, path);
+        return shedding.enter(request, RequestInfo.of(request));
     }
 
-    private ApiReply whileRunning(int requests, CallableOp<ApiReply, InterruptedException> action)
-            throws InterruptedException {
-        return requests == 0
-                ? action.call()
-                : run("noisy", PODS, client, () -> whileRunning(requests - 1, action));
+    private boolean runs(String token, String path) {
+        return enter(token, path).orElseThrow().ticket().admitted().getNow(false);
     }
 
-    private static void assertShed(Executable request) {
-        assertEquals(429, assertThrows(ApiStatusException.class, request).status().code());
+    private void overload(String token) {
+        Stream.generate(() -> enter(token, PODS).orElseThrow().ticket())
+                .limit(20)
+                .toList()
+                .getFirst()
+                .abandon();
+    }
+
+    private int reject(String token) {
+        var request = request(token, PODS);
+        var status = shedding.reject(request, RequestInfo.of(request));
+        assertEquals(429, status.code());
+        return status.details().orElseThrow().retryAfterSeconds();
     }
 
     @Test
-    void requestOfAClientThatHasGoneIsShed() {
-        client.gone.complete(null);
-        assertShed(() -> run("a", PODS, client, () -> OK));
-    }
+    void requestIsDroppedOnceItsClientHasGone() {
+        var ticket = enter("a", PODS).orElseThrow().ticket();
+        assertFalse(ticket.call(LoadShedding::mustDrop));
 
-    @Test
-    void requestIsShedIfItsClientLeavesWhileItWaitsForASeat() {
-        assertShed(() ->
-                whileRunning(
-                        1,
-                        () -> {
-                            client.gone.complete(null);
-                            LoadShedding.requireClient();
-                            return OK;
-                        }));
+        ticket.abandon();
+
+        assertTrue(ticket.call(LoadShedding::mustDrop));
     }
 
     @ParameterizedTest
@@ -90,21 +79,40 @@ final class LoadSheddingTest {
                 "/trireme/v1/cluster",
                 "/api/v1/watch/pods"
             })
-    void exemptRequestIsNeverShed(String path) throws Exception {
-        client.gone.complete(null);
-        assertEquals(OK, run("a", path, client, () -> OK));
+    void exemptRequestIsNeverShed(String path) {
+        assertEquals(Optional.empty(), enter("a", path));
     }
 
     @Test
-    void limitAppliesToOneUserAndResource() throws Exception {
-        whileRunning(
-                20,
-                () -> {
-                    client.gone.complete(null);
-                    assertShed(() -> run("noisy", PODS, new Client(), () -> OK));
-                    assertEquals(OK, run("quiet", PODS, new Client(), () -> OK));
-                    assertEquals(OK, run("noisy", "/api/v1/nodes", new Client(), () -> OK));
-                    return OK;
-                });
+    void limitAppliesToOneCallerAndResource() {
+        overload("noisy");
+
+        assertFalse(runs("noisy", PODS));
+        assertEquals(WAIT_MAX.toNanos(), enter("noisy", PODS).orElseThrow().holdNanos());
+        assertTrue(runs("quiet", PODS));
+        assertTrue(runs("noisy", "/api/v1/nodes"));
+    }
+
+    @Test
+    void credentialsOfOneUserShareALimitOnceTheyAreAuthenticated() {
+        shedding.authenticated(request("first", PODS), User.of("operator"));
+        shedding.authenticated(request("second", PODS), User.of("operator"));
+        overload("first");
+
+        assertFalse(runs("second", PODS));
+        assertTrue(runs("operator", PODS), "a made-up token names no user");
+    }
+
+    @Test
+    void retryAfterGrowsForTheRejectedFlowAloneAndFallsAfterwards() {
+        var told = new TreeSet<Integer>();
+        for (; seconds < 100; seconds++) {
+            IntStream.range(0, 10).forEach(_ -> told.add(reject("noisy")));
+        }
+
+        assertEquals(List.of(1, 2, 4, 8, 16, 32), List.copyOf(told));
+        assertEquals(1, reject("quiet"));
+        seconds += 64;
+        assertEquals(1, reject("noisy"));
     }
 }

@@ -1,5 +1,6 @@
 package io.trireme.common.overload;
 
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -24,6 +25,16 @@ final class AdaptiveLimit {
     /** A request is slow if it would have failed in this many times its duration. */
     private static final int SLOW_MARGIN = 2;
 
+    /** After so long with clients that give up, the overload is more than one burst. */
+    private static final long STORM_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * One of so many waiting requests gets no early rejection, so that patience is still measured.
+     */
+    private static final int UNREJECTED_EVERY = 16;
+
+    private final long beganNanos;
+    private int held;
     private double limit;
 
     /** The moving average of the time after which clients give up. HTTP does not announce it. */
@@ -32,7 +43,8 @@ final class AdaptiveLimit {
     private long lastAbandonedNanos;
 
     /** Starts from the state in which the first client gave up. */
-    AdaptiveLimit(int running, long ageNanos) {
+    AdaptiveLimit(int running, long ageNanos, long now) {
+        this.beganNanos = now;
         this.limit = running;
         this.patienceNanos = Math.max(ageNanos, PATIENCE_NANOS_MIN);
     }
@@ -64,6 +76,16 @@ final class AdaptiveLimit {
         } else {
             limit += 1 / limit;
         }
+    }
+
+    /**
+     * How long the next request may wait, if it should be rejected just before its client gives up.
+     * Only a response can tell a client to stay away.
+     */
+    OptionalLong nextRejectionNanos() {
+        return lastAbandonedNanos - beganNanos >= STORM_NANOS && ++held % UNREJECTED_EVERY != 0
+                ? OptionalLong.of(patienceNanos / 5 * 4)
+                : OptionalLong.empty();
     }
 
     /** Whether a client that still waits has a much longer deadline than the others. */

@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -16,8 +17,8 @@ import java.util.function.LongSupplier;
  *
  * <p>A flow's requests run at once until a client abandons one of many. The flow then gets an
  * {@link AdaptiveLimit}, and the newest waiting request runs first. In arrival order, every request
- * would start just before its deadline and miss it. The others wait until their clients give up,
- * because a rejection would only bring the retry sooner.
+ * would start just before its deadline and miss it. The others wait about as long as their clients
+ * do, because an earlier rejection would only bring the retry sooner.
  */
 public final class LoadShedder {
     /** For the waiting requests of all flows. Beyond it, a flow's oldest request is shed. */
@@ -65,6 +66,7 @@ public final class LoadShedder {
                 flow.start(ticket, ticket.arrivedNanos);
                 decided = List.of(ticket);
             } else {
+                ticket.rejectionNanos = flow.limit.nextRejectionNanos();
                 flow.waiting.add(ticket);
                 waitingBytes += ticket.sizeBytes;
                 decided = flow.dispatch(ticket.arrivedNanos);
@@ -140,7 +142,7 @@ public final class LoadShedder {
                 }
                 // A flow that fell idle under a limit has no event that would remove it.
                 flows.values().removeIf(flow -> flow.isUnused(now));
-                limit = new AdaptiveLimit(running, age);
+                limit = new AdaptiveLimit(running, age, now);
             }
             limit.abandoned(age, now);
             if (ticket.state == State.RUNNING) {
@@ -169,6 +171,7 @@ public final class LoadShedder {
         private final CompletableFuture<Boolean> admitted = new CompletableFuture<>();
         private final AtomicBoolean counted = new AtomicBoolean();
         private long startedNanos;
+        private OptionalLong rejectionNanos = OptionalLong.empty();
         private volatile State state = State.WAITING;
         private volatile boolean abandoned;
         private volatile boolean proposed;
@@ -183,9 +186,36 @@ public final class LoadShedder {
             return admitted;
         }
 
+        /**
+         * After how long a caller that can send a {@code Retry-After} should {@link #expire} it.
+         */
+        public OptionalLong rejectionNanos() {
+            return rejectionNanos;
+        }
+
+        /** Sheds the request if it still waits. */
+        public void expire() {
+            synchronized (LoadShedder.this) {
+                if (state != State.WAITING) {
+                    return;
+                }
+                flow.dequeue(this).state = State.SHED;
+            }
+            announce();
+        }
+
         /** Runs the request's work, so that the store can shed its first write. */
         public <T, X extends Throwable> T call(ScopedValue.CallableOp<T, X> work) throws X {
             return ScopedValue.where(CURRENT, this).call(work);
+        }
+
+        /** As {@link #call}, and closes the ticket afterwards. */
+        public void runAndClose(Runnable work) {
+            try {
+                ScopedValue.where(CURRENT, this).run(work);
+            } finally {
+                close();
+            }
         }
 
         /**
@@ -211,7 +241,7 @@ public final class LoadShedder {
          * never shed, because its further writes may complete or undo the first.
          */
         public boolean shedIfAbandoned() {
-            boolean shed = abandoned && !proposed;
+            boolean shed = state == State.SHED || (abandoned && !proposed);
             if (shed) {
                 countShed();
             }
@@ -226,17 +256,12 @@ public final class LoadShedder {
         /** Frees the request's place, or sheds the request if it still waits. */
         @Override
         public void close() {
+            if (state == State.WAITING) {
+                expire();
+            }
             List<Ticket> decided;
             synchronized (LoadShedder.this) {
-                decided =
-                        switch (state) {
-                            case SHED, ENDED -> List.of();
-                            case RUNNING -> end(nanoTime.getAsLong());
-                            case WAITING -> {
-                                flow.dequeue(this).state = State.SHED;
-                                yield List.of(this);
-                            }
-                        };
+                decided = state == State.RUNNING ? end(nanoTime.getAsLong()) : List.of();
             }
             decided.forEach(Ticket::announce);
         }

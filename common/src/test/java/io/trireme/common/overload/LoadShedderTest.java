@@ -9,6 +9,7 @@ import io.trireme.common.overload.LoadShedder.Ticket;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 final class LoadShedderTest {
@@ -116,11 +117,40 @@ final class LoadShedderTest {
 
     @Test
     void limitFallsBeforeRequestsMissTheirDeadline() {
-        var limit = new AdaptiveLimit(100, 500_000_000);
+        var limit = new AdaptiveLimit(100, 500_000_000, 0);
         for (int i = 0; i < 100; i++) {
             limit.succeeded(300_000_000);
         }
         assertTrue(limit.admits(74));
         assertFalse(limit.admits(75));
+    }
+
+    @Test
+    void onlyALastingOverloadRejectsBeforeClientsGiveUpAndStillMeasuresTheirPatience() {
+        var _ = overload();
+        for (int i = 0; i < 2; i++) {
+            var waiting = enter();
+            assertEquals(OptionalLong.empty(), waiting.rejectionNanos());
+            millis += 500;
+            waiting.abandon();
+        }
+
+        var held = enter(16);
+
+        assertEquals(OptionalLong.of(400_000_000), held.getFirst().rejectionNanos());
+        assertEquals(15, held.stream().filter(one -> one.rejectionNanos().isPresent()).count());
+    }
+
+    @Test
+    void onlyAWaitingRequestExpires() {
+        var running = overload().getFirst();
+        var waiting = enter();
+
+        running.expire();
+        waiting.expire();
+
+        assertFalse(running.shedIfAbandoned());
+        assertTrue(waiting.shedIfAbandoned());
+        assertEquals(1, shed);
     }
 }

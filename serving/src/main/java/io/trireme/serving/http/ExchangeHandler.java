@@ -15,6 +15,8 @@ import io.netty.util.ReferenceCountUtil;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
+import io.trireme.common.overload.LoadShedder.Ticket;
+import io.trireme.serving.http.RequestHandler.Place;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +24,9 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The requests of one HTTP/1.1 connection, one after the other, or the only one of an HTTP/2
@@ -215,16 +220,53 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         running = reply;
-        boolean started =
-                server.exchanges().start(request, reply, () -> answer(ctx, request, whole, reply));
-        if (!started) {
-            closing = true;
-            running = null;
-            arriving = null;
-            requestEnded();
-            server.bodyBudget().release(whole.reservedBytes());
-            var _ = ctx.close();
+        server.exchanges().begin(request, reply);
+        Runnable drop =
+                () -> {
+                    reply.abort();
+                    finish(ctx, whole, reply, false);
+                };
+        Runnable answer = () -> answer(ctx, request, whole, reply);
+        Consumer<Runnable> start =
+                exchange -> {
+                    if (!server.exchanges().start(request, reply, exchange)) {
+                        drop.run();
+                    }
+                };
+        Optional<Place> place =
+                whole.body() == RequestAssembly.Body.WITHIN_LIMITS
+                        ? server.handler().enter(request)
+                        : Optional.empty();
+        if (place.isEmpty()) {
+            start.accept(answer);
+            return;
         }
+        Ticket ticket = place.get().ticket();
+        reply.whenClientGone(ticket::abandon);
+        var _ =
+                hold(ctx, place.get())
+                        .thenAccept(admitted -> {
+                            if (admitted || ctx.channel().isActive()) {
+                                start.accept(() -> ticket.runAndClose(answer));
+                            } else {
+                                drop.run();
+                            }
+                        });
+    }
+
+    /** Returns the ticket's admission, which any thread may complete. */
+    private static CompletableFuture<Boolean> hold(ChannelHandlerContext ctx, Place place) {
+        var admitted = place.ticket().admitted();
+        if (!admitted.isDone()) {
+            var timer =
+                    ctx.executor()
+                            .schedule(
+                                    place.ticket()::expire,
+                                    place.holdNanos(),
+                                    TimeUnit.NANOSECONDS);
+            var _ = admitted.thenRun(() -> timer.cancel(false));
+        }
+        return admitted;
     }
 
     /** Runs on the request's virtual thread. */
@@ -272,18 +314,23 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
             if (!sent && !reply.hasWhole()) {
                 reply.abort();
             }
-            server.bodyBudget().release(whole.reservedBytes());
-            boolean goOn = sent && goesOn[0] && !reply.isConnectionRetired();
-            try {
-                ctx.executor()
-                        .execute(() -> {
-                            sendWhole(ctx, reply);
-                            ended(ctx, goOn);
-                        });
-            } finally {
-                // Report the end last: a stopping server then closes the connection.
-                server.exchanges().ended(reply);
-            }
+            finish(ctx, whole, reply, sent && goesOn[0] && !reply.isConnectionRetired());
+        }
+    }
+
+    /** Ends an exchange, on any thread. */
+    private void finish(
+            ChannelHandlerContext ctx, RequestAssembly whole, ReplyChannel reply, boolean goOn) {
+        server.bodyBudget().release(whole.reservedBytes());
+        try {
+            ctx.executor()
+                    .execute(() -> {
+                        sendWhole(ctx, reply);
+                        ended(ctx, goOn);
+                    });
+        } finally {
+            // Report the end last: a stopping server then closes the connection.
+            server.exchanges().ended(reply);
         }
     }
 

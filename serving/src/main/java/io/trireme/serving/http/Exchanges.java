@@ -38,13 +38,16 @@ final class Exchanges {
     private final Map<ReplyChannel, ApiRequest> running = new ConcurrentHashMap<>();
     private volatile boolean draining;
 
-    /** Starts one, unless the server has stopped. */
-    boolean start(ApiRequest request, ReplyChannel reply, Runnable exchange) {
+    /** Counts one from now on, also while it waits for its thread. */
+    void begin(ApiRequest request, ReplyChannel reply) {
         running.put(reply, request);
+    }
+
+    /** Gives one its thread, unless the server has stopped. */
+    boolean start(ApiRequest request, ReplyChannel reply, Runnable exchange) {
         try {
             (request.path().equals("/readyz") ? probeThreads : threads).execute(exchange);
         } catch (RejectedExecutionException _) {
-            running.remove(reply);
             return false;
         }
         if (draining) {

@@ -244,17 +244,17 @@ final class ReplyChannel {
         start(action);
     }
 
-    /** Returns a target that reports the loss of this client without waiting for a thread. */
+    /** Runs an action that does not block once the client has left, even after the reply. */
+    void whenClientGone(Runnable action) {
+        var _ = departure.thenRun(action);
+    }
+
+    /** Returns a target that can close this channel. */
     RequestHandler.Target target(RequestHandler.Target sender) {
         return new RequestHandler.Target() {
             @Override
             public void send(ApiReply reply) throws IOException, InterruptedException {
                 sender.send(reply);
-            }
-
-            @Override
-            public void whenClientGone(Runnable action) {
-                var _ = departure.thenRun(action);
             }
 
             @Override

@@ -2,8 +2,10 @@ package io.trireme.serving.http;
 
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
+import io.trireme.common.overload.LoadShedder;
 
 import java.io.IOException;
+import java.util.Optional;
 
 /** What the wire hands requests to; runs on the request's own virtual thread. */
 @FunctionalInterface
@@ -22,6 +24,24 @@ public interface RequestHandler {
         return false;
     }
 
+    /**
+     * Gives a request a place among those that may have to wait for their thread. It is called on
+     * the event loop. {@link #handle} then runs under the ticket, also if that was shed, unless the
+     * client is gone by then.
+     *
+     * @return empty if the request gets its thread at once
+     */
+    default Optional<Place> enter(ApiRequest request) {
+        return Optional.empty();
+    }
+
+    /**
+     * A request's place.
+     *
+     * @param holdNanos the ticket expires if it still waits after so long
+     */
+    record Place(LoadShedder.Ticket ticket, long holdNanos) {}
+
     /** Where the reply goes. */
     @FunctionalInterface
     interface Target {
@@ -32,12 +52,6 @@ public interface RequestHandler {
          * @throws IOException the client is gone or too slow, or the body could not be made
          */
         void send(ApiReply reply) throws IOException, InterruptedException;
-
-        /**
-         * Runs an action once the client has closed the stream or the connection, even after the
-         * reply. It must not block.
-         */
-        default void whenClientGone(Runnable action) {}
 
         /** Closes the client's stream or connection, if it has one. Any thread may call it. */
         default void abort() {}

@@ -265,29 +265,4 @@ final class HttpServerIT {
                                         + ": "),
                 refused.getMessage());
     }
-
-    @ParameterizedTest
-    @EnumSource(Version.class)
-    void handlerLearnsThatItsClientHasGivenUp(Version version) throws Exception {
-        var began = new CountDownLatch(1);
-        var gone = new CountDownLatch(1);
-        wire.serve((_, target) -> {
-            target.whenClientGone(gone::countDown);
-            began.countDown();
-            gone.await();
-            target.send(Wire.ok(new byte[0]));
-        });
-        var client = wire.client(version);
-        try {
-            var response = client.sendAsync(wire.request("/").build(), BodyHandlers.discarding());
-            assertTrue(began.await(Wire.LIMIT.toSeconds(), TimeUnit.SECONDS));
-            assertEquals(1, gone.getCount());
-
-            response.cancel(true);
-
-            assertTrue(gone.await(Wire.LIMIT.toSeconds(), TimeUnit.SECONDS));
-        } finally {
-            client.shutdownNow();
-        }
-    }
 }
