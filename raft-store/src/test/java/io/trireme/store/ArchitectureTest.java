@@ -133,10 +133,17 @@ class ArchitectureTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage(
-                            "io.grpc..",
-                            "io.netty..",
-                            "com.google.protobuf..",
-                            "io.trireme.store.etcd..");
+                            "io.grpc..", "com.google.protobuf..", "io.trireme.store.etcd..");
+
+    @ArchTest
+    static final ArchRule nettyIsOnlyForTheEtcdApiAndTheMembersTls =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackages(
+                            "io.trireme.store.etcd", "io.trireme.store.ratis.transport")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("io.netty..");
 
     @ArchTest
     static final ArchRule bouncyCastleIsOnlyForPasswordsAndKeyFiles =

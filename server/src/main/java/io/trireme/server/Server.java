@@ -288,7 +288,6 @@ public final class Server implements AutoCloseable {
                                         store.clusterVersion()
                                                 .isAtLeast(ClusterVersion.REVOKED_NODES)),
                         store.members(),
-                        store::ping,
                         store.healthFeed(),
                         core::client,
                         () -> beforeControllers.run());

@@ -1,8 +1,8 @@
 package io.trireme.chaostests.machines;
 
-import io.trireme.api.io.Durable;
 import io.trireme.chaos.targets.Preload;
 import io.trireme.chaos.targets.PreloadedLibrary;
+import io.trireme.common.io.Durable;
 
 import java.io.IOException;
 import java.nio.file.Path;

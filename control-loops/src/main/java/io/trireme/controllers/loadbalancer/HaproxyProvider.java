@@ -3,7 +3,7 @@ package io.trireme.controllers.loadbalancer;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package io.trireme.protection.archive;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.config.pki.PrivateFolder;
 import io.trireme.protection.backup.NewFile;
 import io.trireme.store.ratis.files.DataDisk;

@@ -1,6 +1,6 @@
 package io.trireme.protection.archive;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.config.pki.PrivateFolder;
 import io.trireme.store.ClusterVersion;
 

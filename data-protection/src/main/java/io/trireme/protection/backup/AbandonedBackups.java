@@ -1,8 +1,8 @@
 package io.trireme.protection.backup;
 
-import io.trireme.api.io.Durable;
 import io.trireme.api.timeline.Position;
 import io.trireme.api.timeline.Relation;
+import io.trireme.common.io.Durable;
 import io.trireme.protection.timeline.Timeline;
 import io.trireme.store.backup.BackupFileException;
 import io.trireme.store.backup.BackupReader;

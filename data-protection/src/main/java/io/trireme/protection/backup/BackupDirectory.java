@@ -2,7 +2,7 @@ package io.trireme.protection.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.config.ServerConfig;
 
 import java.io.IOException;

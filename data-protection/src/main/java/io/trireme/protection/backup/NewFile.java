@@ -1,6 +1,6 @@
 package io.trireme.protection.backup;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.config.ConfigException;
 
 import java.io.BufferedOutputStream;

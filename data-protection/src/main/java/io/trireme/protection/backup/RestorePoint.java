@@ -390,7 +390,7 @@ public final class RestorePoint {
         var member = StoreSettings.of(config);
         var found =
                 drill
-                        ? RestoredMember.makeDrill(member, file(), first, Drill::filter)
+                        ? RestoredMember.make(member, file(), first, Optional.of(Drill::filter))
                         : RestoredMember.make(member, file(), first);
         if (!found.equals(summary())) {
             throw new ConfigException(

@@ -2,8 +2,8 @@ package io.trireme.protection.backup;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.trireme.api.io.Durable;
 import io.trireme.apiserver.metrics.PrometheusText;
+import io.trireme.common.io.Durable;
 import io.trireme.config.ArchiveUrl;
 import io.trireme.config.BackupSettings;
 import io.trireme.config.ServerConfig;

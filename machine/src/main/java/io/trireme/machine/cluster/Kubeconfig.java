@@ -1,6 +1,6 @@
 package io.trireme.machine.cluster;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.common.pem.Pem;
 import io.trireme.config.ConfigException;
 import io.trireme.config.HostPort;

@@ -1,6 +1,6 @@
 package io.trireme.machine.host;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.config.ConfigException;
 import io.trireme.config.ConfigSource;

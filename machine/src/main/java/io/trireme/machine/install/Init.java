@@ -1,7 +1,7 @@
 package io.trireme.machine.install;
 
-import io.trireme.api.io.Durable;
 import io.trireme.api.names.IpRange;
+import io.trireme.common.io.Durable;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.admin.RejectedException;

@@ -2,7 +2,7 @@ package io.trireme.machine.install;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.config.ConfigText;
 import io.trireme.config.pki.DurableFile;
 import io.trireme.config.pki.EncryptionKey;

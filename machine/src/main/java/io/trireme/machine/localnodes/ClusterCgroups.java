@@ -2,7 +2,7 @@ package io.trireme.machine.localnodes;
 
 import static java.util.stream.Collectors.joining;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.config.ConfigException;
 import io.trireme.config.admin.RejectedException;
 import io.trireme.machine.cluster.LocalCluster;

@@ -2,7 +2,7 @@ package io.trireme.machine.localnodes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.config.ConfigException;
 import io.trireme.node.kubelet.image.BusyboxImages;
 import io.trireme.node.linux.Commands;

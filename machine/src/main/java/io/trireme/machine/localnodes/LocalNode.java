@@ -1,6 +1,6 @@
 package io.trireme.machine.localnodes;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.config.CommandHint;
 import io.trireme.config.admin.RejectedException;
 import io.trireme.machine.cluster.AddressPlan;

@@ -2,9 +2,9 @@ package io.trireme.node.offline;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trireme.api.io.Durable;
 import io.trireme.client.json.MalformedObjectException;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.common.io.Durable;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

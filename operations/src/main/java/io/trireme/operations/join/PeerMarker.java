@@ -1,6 +1,6 @@
 package io.trireme.operations.join;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.config.ServerConfig;
 
 import java.io.IOException;

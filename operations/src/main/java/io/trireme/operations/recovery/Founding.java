@@ -2,7 +2,7 @@ package io.trireme.operations.recovery;
 
 import com.codahale.metrics.MetricRegistry;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.config.ConfigException;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.store.StoreSettings;

@@ -1,6 +1,6 @@
 package io.trireme.operations.recovery;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;

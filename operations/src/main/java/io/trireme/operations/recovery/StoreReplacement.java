@@ -1,7 +1,7 @@
 package io.trireme.operations.recovery;
 
-import io.trireme.api.io.Durable;
 import io.trireme.api.text.Sha256;
+import io.trireme.common.io.Durable;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.pki.DurableFile;
 import io.trireme.config.pki.PrivateFolder;

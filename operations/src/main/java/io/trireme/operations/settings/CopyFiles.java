@@ -1,6 +1,6 @@
 package io.trireme.operations.settings;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.config.ClusterSettings;
 import io.trireme.config.ConfigKeys;
 import io.trireme.config.ServerConfig;

@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.apiserver.metrics.PrometheusText;
+import io.trireme.common.metrics.Buckets;
 import io.trireme.store.Alarm;
 import io.trireme.store.StoreSpace;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.ratis.RatisStore;
 import io.trireme.store.ratis.files.DiskSpace;
-import io.trireme.store.ratis.metrics.DurationHistogram;
 import io.trireme.store.ratis.metrics.StoreMetrics;
 
 import java.util.List;
@@ -71,7 +71,7 @@ public final class EtcdMetrics implements MetricSource {
         text.head(ROUND_TRIP, "Round-trip time of heartbeats to a follower.", "histogram");
         metrics.roundTrips()
                 .forEach((peer, trips) ->
-                        children(text, ROUND_TRIP, List.of("To"), List.of(peer), trips));
+                        text.histogram(ROUND_TRIP, List.of("To"), List.of(peer), trips));
     }
 
     private static void raft(PrometheusText text, StoreStatus status, StoreMetrics metrics) {
@@ -162,23 +162,8 @@ public final class EtcdMetrics implements MetricSource {
     }
 
     private static void histogram(
-            PrometheusText text, String name, String help, DurationHistogram durations) {
+            PrometheusText text, String name, String help, Buckets durations) {
         text.head(name, help, "histogram");
-        children(text, name, List.of(), List.of(), durations);
-    }
-
-    private static void children(
-            PrometheusText text,
-            String name,
-            List<String> labels,
-            List<String> values,
-            DurationHistogram durations) {
-        text.histogram(
-                name,
-                labels,
-                values,
-                durations.boundsSeconds(),
-                durations.counts(),
-                durations.sumSeconds());
+        text.histogram(name, List.of(), List.of(), durations);
     }
 }

@@ -2,6 +2,7 @@ package io.trireme.operations.status;
 
 import com.google.common.base.Suppliers;
 
+import io.trireme.common.metrics.Buckets;
 import io.trireme.config.CommandHint;
 import io.trireme.config.RunningBuild;
 import io.trireme.config.ServerConfig;
@@ -11,7 +12,6 @@ import io.trireme.config.report.StatusSource;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.ratis.RatisStore;
-import io.trireme.store.ratis.metrics.DurationHistogram;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -172,13 +172,13 @@ public final class OwnReport {
     private synchronized WriteRates writes() {
         long now = System.nanoTime();
         if (now - writeNanos >= WRITE_WINDOW_MIN.toNanos()) {
-            DurationHistogram latencies = store.metrics().proposals();
+            Buckets latencies = store.metrics().proposals();
             long[] counts = latencies.counts();
             writes =
                     WriteRates.between(
                             writeCounts,
                             counts,
-                            latencies.boundsSeconds(),
+                            latencies.bounds(),
                             (double) (now - writeNanos) / 1e9);
             writeCounts = counts;
             writeNanos = now;

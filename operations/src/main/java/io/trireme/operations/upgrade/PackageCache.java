@@ -3,7 +3,7 @@ package io.trireme.operations.upgrade;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.config.ConfigException;
 import io.trireme.config.admin.RejectedException;
 import io.trireme.config.pki.PrivateFolder;

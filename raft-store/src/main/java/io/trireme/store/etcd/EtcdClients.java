@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 
 /** Code shared by the clients of a member's etcd API. */
-final class EtcdClients {
+public final class EtcdClients {
     private EtcdClients() {}
 
     /**
@@ -20,7 +20,7 @@ final class EtcdClients {
      * @param tls the client's certificate and the authority of the doors
      * @throws IOException if a PEM file cannot be read
      */
-    static ManagedChannel connect(InetSocketAddress door, EtcdTls tls) throws IOException {
+    public static ManagedChannel connect(InetSocketAddress door, EtcdTls tls) throws IOException {
         return NettyChannelBuilder.forAddress(door)
                 .sslContext(
                         GrpcSslContexts.forClient()

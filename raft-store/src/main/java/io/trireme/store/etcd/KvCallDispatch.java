@@ -142,16 +142,7 @@ final class KvCallDispatch implements ServerInterceptor, ServerCallExecutorSuppl
         }
 
         private void serveOrShed() {
-            try (var running = ticket) {
-                if (running.shedIfAbandoned()) {
-                    shed();
-                } else {
-                    running.call(() -> {
-                        serve();
-                        return null;
-                    });
-                }
-            }
+            ticket.runAndClose(ticket.shedIfAbandoned() ? this::shed : this::serve);
         }
 
         private void serve() {

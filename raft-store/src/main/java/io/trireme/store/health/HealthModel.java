@@ -126,6 +126,12 @@ public final class HealthModel {
                 .anyMatch(report -> report.linkTo(peer).silenceMillis() > 2 * STEP_MILLIS);
     }
 
+    /** The shortest recent round trip to a quorum of the voters. */
+    public long shortestRoundTripMillis(Observation seen) {
+        return inBestQuorum(
+                seen, id -> findPeer(id).map(PeerState::shortestRoundTripMillis).orElse(0L));
+    }
+
     public Result step(Observation seen, long elapsedMillis) {
         long stepMillis = Math.min(elapsedMillis, 2 * STEP_MILLIS);
         now += stepMillis;

@@ -58,6 +58,11 @@ final class PeerState {
         return new Link(now - waitingSince.orElse(now), roundTrips.reachedBy(ROUND_TRIPS / 4));
     }
 
+    /** The link's own delay, without that of busy processes; zero until enough probes are known. */
+    long shortestRoundTripMillis() {
+        return lossSamples.reachedBy(LOSS_SAMPLES);
+    }
+
     long latePercent() {
         return lossSamples.percentAboveMedian(LATE_MILLIS);
     }

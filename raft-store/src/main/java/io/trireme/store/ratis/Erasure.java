@@ -1,5 +1,6 @@
 package io.trireme.store.ratis;
 
+import io.trireme.common.io.Durable;
 import io.trireme.store.StoreException;
 import io.trireme.store.ratis.files.DataDisk;
 import io.trireme.store.ratis.files.DataFolder;
@@ -11,12 +12,10 @@ import io.trireme.store.ratis.statemachine.StoreStateMachine;
 import org.apache.ratis.server.RaftServer;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.stream.Stream;
 
 /**
  * The removal of compacted values from one member's files. A crash at any step leaves a valid data
@@ -28,7 +27,7 @@ import java.util.stream.Stream;
 record Erasure(RaftMember member, RocksRows rows, DataDisk disk, Runnable logEntry) {
     void run() {
         try {
-            erase(member.division());
+            erase(member.own().get());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreException.Unavailable("interrupted while erasing", e);
@@ -46,7 +45,7 @@ record Erasure(RaftMember member, RocksRows rows, DataDisk disk, Runnable logEnt
         StoreLog log = StoreLog.of(division);
         long lastToErase = log.getLastCommittedIndex();
         // These transfers have ended once this member applies another entry.
-        List<Path> abandonedSnapshots = list(directory.getTmpDir().toPath());
+        List<Path> abandonedSnapshots = DataFolder.list(directory.getTmpDir().toPath());
         logEntry.run();
         abandonedSnapshots.forEach(DataFolder::deleteTree);
         // The checkpoints keep the old files, and a full disk would stop all members at once.
@@ -67,16 +66,7 @@ record Erasure(RaftMember member, RocksRows rows, DataDisk disk, Runnable logEnt
         var _ = log.purgeUpTo(checkpoint - 1).get();
         require(log.getStartIndex() > lastToErase, "the log changed meanwhile");
         TornTails.erase(directory.getRoot().toPath());
-        DataFolder.sync(directory.getStateMachineDir().toPath());
-    }
-
-    private static List<Path> list(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> entries = Files.list(directory)) {
-            return entries.toList();
-        }
+        Durable.sync(directory.getStateMachineDir().toPath());
     }
 
     private static void require(boolean done, String reason) {

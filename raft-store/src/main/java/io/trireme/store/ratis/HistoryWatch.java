@@ -7,7 +7,6 @@ import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.history.AppliedMark;
 import io.trireme.store.ratis.history.HistoryGuard;
 import io.trireme.store.ratis.transport.PeerClient;
-import io.trireme.store.ratis.transport.PeerProtocol;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +57,7 @@ final class HistoryWatch implements AutoCloseable {
         this.member = member;
         this.rows = rows;
         this.guard = guard;
-        this.client = new PeerClient(member.tls(), PeerProtocol.messageBytesMax(config.limits()));
+        this.client = new PeerClient(member.rpc().tls(), config);
         this.loop =
                 MemberLoops.start(
                         "store-" + config.self() + "-history", PAUSE, this::round, onFault);
@@ -68,7 +67,7 @@ final class HistoryWatch implements AutoCloseable {
         mark();
         try {
             if (++rounds % ROUNDS_PER_COMPARISON == 0 || !guard.differing().symptoms().isEmpty()) {
-                guard.check(client, member.raftPeers());
+                guard.check(client, member.status().peers());
             }
         } catch (StoreException.Unavailable e) {
             LOG.debug("the member has stopped", e);
@@ -84,7 +83,7 @@ final class HistoryWatch implements AutoCloseable {
                     marked = now;
                     now.get().write(folder);
                 }
-                guard.recent().record(folder, member.raftPeers());
+                guard.recent().record(folder, member.status().peers());
             }
         } catch (StoreException.Unavailable e) {
             LOG.debug("the member has stopped", e);

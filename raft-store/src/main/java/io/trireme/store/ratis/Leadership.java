@@ -26,31 +26,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
-/** Whether this member leads the group, and how it hands that on or gives it up. */
-final class Leadership {
+/**
+ * Whether this member leads the group, and how it hands that on or gives it up.
+ *
+ * @param excluded whether a member is too unhealthy to lead
+ */
+record Leadership(
+        OwnDivision own, GroupStatus status, ClientId client, Predicate<String> excluded) {
     private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
 
     /** With one answer; a successor that is well leads by then. */
     private static final long PATIENCE_MILLIS = 100;
 
     private static final Duration READY_POLL = Duration.ofMillis(10);
-
-    private final OwnDivision own;
-    private final GroupStatus status;
-    private final ClientId client;
-    private final PreVote preVote;
-    private final Predicate<String> excluded;
-
-    /**
-     * @param excluded whether a member is too unhealthy to lead
-     */
-    Leadership(OwnDivision own, GroupStatus status, ClientId client, Predicate<String> excluded) {
-        this.excluded = excluded;
-        this.own = own;
-        this.status = status;
-        this.client = client;
-        this.preVote = new PreVote(own);
-    }
 
     /** Whether this member leads and has applied all that earlier leaders committed. */
     boolean leads() {
@@ -102,7 +90,7 @@ final class Leadership {
     /** False if a member is stopping or has ended; a silent one may be slow. */
     private boolean takesPart(RaftPeerId member) {
         try {
-            var _ = find(preVote.ask(member));
+            var _ = find(new PreVote(own).ask(member));
             return true;
         } catch (IOException e) {
             LOG.atDebug()

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -26,7 +25,8 @@ import java.util.function.Function;
  * how long the others still last. A command of a leader that leads no more does no harm: a lease
  * that was renewed since is not the one that it names.
  */
-final class LeaseExpiry {
+record LeaseExpiry(
+        String self, LeaseClock clock, BooleanSupplier leads, Consumer<Command> proposer) {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseExpiry.class);
     private static final Duration ROUND = Duration.ofMillis(250);
 
@@ -46,34 +46,15 @@ final class LeaseExpiry {
     /** What a restart of all members at once may add to a lease. */
     private static final long UNNOTED_SECONDS = 60;
 
-    private final ThreadFactory threads;
-    private final LeaseClock clock;
-    private final BooleanSupplier leads;
-    private final Consumer<Command> proposer;
-
-    private LeaseExpiry(
-            String self, LeaseClock clock, BooleanSupplier leads, Consumer<Command> proposer) {
-        this.threads = Thread.ofVirtual().name("store-" + self + "-lease-", 0).factory();
-        this.clock = clock;
-        this.leads = leads;
-        this.proposer = proposer;
-    }
-
     /**
      * @param onFault told if leases end no more
      */
-    static BackgroundLoop start(
-            String self,
-            LeaseClock clock,
-            BooleanSupplier leads,
-            Consumer<Command> proposer,
-            Consumer<Throwable> onFault) {
-        var expiry = new LeaseExpiry(self, clock, leads, proposer);
+    BackgroundLoop start(Consumer<Throwable> onFault) {
         return MemberLoops.startPaced(
                 "store-" + self + "-leases",
                 ROUND,
                 () -> {
-                    expiry.round();
+                    round();
                     return clock.anyEndsWithin(IDLE_ROUND) ? ROUND : IDLE_ROUND;
                 },
                 onFault);
@@ -106,6 +87,7 @@ final class LeaseExpiry {
         if (leases.isEmpty()) {
             return true;
         }
+        var threads = Thread.ofVirtual().name("store-" + self + "-lease-", 0).factory();
         try (var proposals = Executors.newThreadPerTaskExecutor(threads)) {
             boolean done = true;
             for (Future<Boolean> answer :

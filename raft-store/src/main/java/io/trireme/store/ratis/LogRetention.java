@@ -11,9 +11,8 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -47,28 +46,28 @@ final class LogRetention {
     }
 
     /**
-     * Returns the last indices of the segments to delete, oldest first.
+     * Returns the last entry to delete, if a segment must go.
      *
      * @param segmentBytes the size of each closed segment, by its last index
      * @param firstNeeded the first entry that must stay
      */
-    static List<Long> plan(
+    static Optional<Long> plan(
             NavigableMap<Long, Long> segmentBytes, long firstNeeded, long keptBytes) {
-        var expired = new ArrayList<Long>();
+
         long bytes = 0;
         for (var segment : segmentBytes.headMap(firstNeeded, false).reversed().entrySet()) {
             bytes += segment.getValue();
             if (bytes > keptBytes) {
-                expired.add(segment.getKey());
+                return Optional.of(segment.getKey());
             }
         }
-        return expired.reversed();
+        return Optional.empty();
     }
 
     private void run() throws InterruptedException {
         RaftServer.Division division;
         try {
-            division = member.division();
+            division = member.own().get();
         } catch (IOException e) {
             LOG.debug("the member is starting or stopping", e);
             return;
@@ -79,7 +78,7 @@ final class LogRetention {
         }
         try {
             // A follower that installs a snapshot would otherwise need the next one right after it.
-            purge(division, Math.min(checkpoint.getIndex(), member.lowestMatchIndex()));
+            purge(division, Math.min(checkpoint.getIndex(), member.status().lowestMatchIndex()));
         } catch (IOException | ExecutionException | TimeoutException e) {
             LOG.atWarn().addKeyValue("reason", e).log("failed to purge the Raft log; will retry");
         }
@@ -88,9 +87,9 @@ final class LogRetention {
     private void purge(RaftServer.Division division, long firstNeeded)
             throws InterruptedException, ExecutionException, TimeoutException {
         StoreLog log = StoreLog.of(division);
-        List<Long> expired = plan(log.closedSegmentBytes(), firstNeeded, keptBytes);
-        if (!expired.isEmpty()) {
-            var _ = log.purgeUpTo(expired.getLast()).get(PURGE_SECONDS_MAX, TimeUnit.SECONDS);
+        Optional<Long> expired = plan(log.closedSegmentBytes(), firstNeeded, keptBytes);
+        if (expired.isPresent()) {
+            var _ = log.purgeUpTo(expired.get()).get(PURGE_SECONDS_MAX, TimeUnit.SECONDS);
         }
         checkedIndex = firstNeeded;
     }

@@ -52,7 +52,12 @@ final class MemberBootstrap implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
 
-    private MemberBootstrap(
+    /**
+     * Starts its thread.
+     *
+     * @param onFault is told if the group does not count on this member's folder
+     */
+    MemberBootstrap(
             MemberStart start,
             Cluster cluster,
             RaftMember member,
@@ -68,20 +73,7 @@ final class MemberBootstrap implements AutoCloseable {
                 Thread.ofVirtual()
                         .name("store-" + config.self() + "-participation")
                         .unstarted(this::run);
-    }
-
-    /**
-     * @param onFault is told if the group does not count on this member's folder
-     */
-    static MemberBootstrap start(
-            MemberStart start,
-            Cluster cluster,
-            RaftMember member,
-            Function<Command, CommandOutcome> proposer,
-            Consumer<Throwable> onFault) {
-        var participation = new MemberBootstrap(start, cluster, member, proposer, onFault);
-        participation.thread.start();
-        return participation;
+        thread.start();
     }
 
     private void run() {

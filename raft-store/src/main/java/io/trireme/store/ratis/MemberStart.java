@@ -19,7 +19,6 @@ import io.trireme.store.ratis.log.RaftFiles;
 import io.trireme.store.ratis.rows.RocksFiles;
 import io.trireme.store.ratis.rows.RocksRows;
 import io.trireme.store.ratis.rpc.RaftSettings;
-import io.trireme.store.ratis.transport.PeerProtocol;
 
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
@@ -127,7 +126,7 @@ record MemberStart(
      * @throws MemberStartException if the member's address is in use
      */
     private static MemberStart inspect(StoreConfig config, DataFolder folder) {
-        Path log = logOf(config, folder);
+        Path log = folder.log(config.clusterId());
         boolean hasLog = RaftFiles.exist(log);
         // The files of a member that runs would look damaged.
         try (var _ = hasLog ? LogLock.take(folder, log) : null) {
@@ -158,7 +157,7 @@ record MemberStart(
      */
     private static Optional<List<RaftPeer>> storedMembers(StoreConfig config, DataFolder folder)
             throws IOException {
-        Path log = logOf(config, folder);
+        Path log = folder.log(config.clusterId());
         Optional<List<RaftPeer>> stored = StoredPeers.read(log);
         boolean omitted =
                 stored.isPresent()
@@ -167,10 +166,6 @@ record MemberStart(
         return omitted && folder.record().isEnrolled()
                 ? RaftFiles.findLastConfiguration(log).map(StoredPeers::peers).or(() -> stored)
                 : stored;
-    }
-
-    static Path logOf(StoreConfig config, DataFolder folder) {
-        return folder.raft().resolve(PeerProtocol.groupId(config).getUuid().toString());
     }
 
     /** Applies again what a crash has taken from the rows, before any leader can replace it. */

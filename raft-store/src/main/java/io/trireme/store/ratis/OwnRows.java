@@ -3,36 +3,22 @@ package io.trireme.store.ratis;
 import io.trireme.store.StoreException;
 import io.trireme.store.StoreSpace;
 import io.trireme.store.core.AlarmRows;
-import io.trireme.store.core.Enrollments;
-import io.trireme.store.core.Entry;
-import io.trireme.store.core.EntryReply;
 import io.trireme.store.core.Invariant;
 import io.trireme.store.core.RowView;
 import io.trireme.store.core.StateHead;
-import io.trireme.store.core.StateReader;
 import io.trireme.store.core.StateSpace;
 import io.trireme.store.ratis.rows.RocksRows;
 
 import java.util.List;
-import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** What a member's own rows say, as far as it has applied the log. */
-final class OwnRows {
-    private final RocksRows rows;
-    private final ServingState serving;
-    private final Consumer<Throwable> onFault;
-
-    /**
-     * @param onFault told of damage that a read meets
-     */
-    OwnRows(RocksRows rows, ServingState serving, Consumer<Throwable> onFault) {
-        this.rows = rows;
-        this.serving = serving;
-        this.onFault = onFault;
-    }
+/**
+ * What a member's own rows say, as far as it has applied the log.
+ *
+ * @param onFault told of damage that a read meets
+ */
+record OwnRows(RocksRows rows, ServingState serving, Consumer<Throwable> onFault) {
 
     /**
      * @throws StoreException.Unavailable if the member does not serve any more
@@ -79,17 +65,7 @@ final class OwnRows {
                 new StoreSpace(0, quotaBytes, List.of()));
     }
 
-    /** What an entry that is applied was answered with; empty once the rows are closed. */
-    Optional<EntryReply> reply(Entry entry) {
-        return readIfOpen(view -> new StateReader(view).reply(entry), Optional.empty());
-    }
-
-    /** The data folder that a member takes part with. */
-    Optional<UUID> enrolled(String member) {
-        return readIfOpen(view -> Enrollments.folder(view, member), Optional.empty());
-    }
-
-    private <T> T readIfOpen(Function<RowView, T> reader, T otherwise) {
+    <T> T readIfOpen(Function<RowView, T> reader, T otherwise) {
         try (RowView view = rows.view()) {
             return reader.apply(view);
         } catch (RocksRows.ClosedException _) {

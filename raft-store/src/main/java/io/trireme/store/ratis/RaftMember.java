@@ -4,8 +4,6 @@ import static java.util.stream.Collectors.toSet;
 
 import io.trireme.store.Members;
 import io.trireme.store.StoreActivity;
-import io.trireme.store.StoreStatus;
-import io.trireme.store.core.StateHead;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreTimeouts;
 import io.trireme.store.ratis.files.Closing;
@@ -14,37 +12,23 @@ import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.files.StartFailure;
 import io.trireme.store.ratis.history.HistoryGuard;
 import io.trireme.store.ratis.leader.DivisionChannel;
-import io.trireme.store.ratis.leader.DivisionStandings;
 import io.trireme.store.ratis.leader.Followers;
-import io.trireme.store.ratis.leader.LeaderChannel;
-import io.trireme.store.ratis.leader.LeaderHistory;
 import io.trireme.store.ratis.leader.OwnDivision;
 import io.trireme.store.ratis.leader.ServerShutdown;
-import io.trireme.store.ratis.leader.Standings;
 import io.trireme.store.ratis.log.RaftFiles;
 import io.trireme.store.ratis.membership.Admission;
 import io.trireme.store.ratis.membership.GroupAdmin;
 import io.trireme.store.ratis.membership.GroupStatus;
-import io.trireme.store.ratis.membership.MemberChangeGuard;
-import io.trireme.store.ratis.membership.PeerReports;
-import io.trireme.store.ratis.membership.PeerVersions;
 import io.trireme.store.ratis.membership.ReplicatedMembers;
-import io.trireme.store.ratis.metrics.RatisMetrics;
 import io.trireme.store.ratis.metrics.StoreMetrics;
-import io.trireme.store.ratis.monitor.HealthMonitor;
 import io.trireme.store.ratis.rpc.RaftSettings;
 import io.trireme.store.ratis.rpc.RpcParts;
 import io.trireme.store.ratis.statemachine.StoreStateMachine;
-import io.trireme.store.ratis.transport.PeerClient;
-import io.trireme.store.ratis.transport.PeerTls;
-import io.trireme.store.watch.HealthFeed;
 
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
-import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
@@ -58,10 +42,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 
 /** The Raft server of this process, and what it knows of the group. */
 final class RaftMember implements AutoCloseable {
@@ -69,52 +50,32 @@ final class RaftMember implements AutoCloseable {
 
     private final OwnDivision own;
     private final RaftServer server;
-    private final RaftGroupId group;
+
     private final MemberStart start;
-    private final PeerClient peers;
+    private final RpcParts rpc;
     private final GroupAdmin admin;
-    private final ClientId client;
-    private final LeaderChannel channel;
-    private final Standings standings;
-    private final AutoCloseable metrics;
+    private final ClientId client = ClientId.randomId();
+    private final DivisionChannel channel;
     private final GroupStatus status;
     private final Members members;
     private final Leadership leadership;
-    private final PeerVersions versions;
-    private final MemberChangeGuard changes;
-    private final PeerReports reports;
-    private final LeaderHistory history;
-    private final HealthMonitor monitor;
-    private final AtomicBoolean joining;
 
-    private RaftMember(OwnDivision own, MemberStart start, RpcParts rpc, AutoCloseable metrics) {
+    private RaftMember(OwnDivision own, MemberStart start, RpcParts rpc) {
         this.own = own;
         this.server = own.server();
-        this.group = own.group();
         this.start = start;
-        this.metrics = metrics;
+        this.rpc = rpc;
         StoreTimeouts timeouts = start.config().timeouts();
         this.status = new GroupStatus(own, rpc.history(), timeouts.electionTimeoutMin().toMillis());
-        this.client = ClientId.randomId();
-        this.peers = rpc.peers();
-        this.admin = new GroupAdmin(server, group, rpc.changes(), rpc.peers(), timeouts.attempt());
+        this.admin =
+                new GroupAdmin(server, own.group(), rpc.changes(), rpc.peers(), timeouts.attempt());
         this.channel =
                 new DivisionChannel(
-                        own,
-                        rpc.commits(),
-                        rpc.peers(),
-                        client,
-                        rpc.signal(),
-                        timeouts.attempt().toMillis());
-        this.standings = new DivisionStandings(own, channel, rpc.peers(), timeouts.attempt());
-        this.versions = rpc.versions();
-        this.changes = rpc.changes();
-        this.reports = rpc.reports();
-        this.history = rpc.history();
-        this.members = new ReplicatedMembers(admin, channel, status::peers, versions, timeouts);
+                        own, rpc.commits(), rpc.peers(), rpc.signal(), client, timeouts);
+        this.members =
+                new ReplicatedMembers(
+                        admin, channel, status::peers, rpc.versions(), timeouts, false);
         this.leadership = new Leadership(own, status, client, rpc.monitor()::excludes);
-        this.monitor = rpc.monitor();
-        this.joining = rpc.joining();
     }
 
     /**
@@ -139,7 +100,7 @@ final class RaftMember implements AutoCloseable {
                         () -> folder.clusterVersion().orOldest(),
                         folder.record().isFounder(),
                         histories);
-        AutoCloseable metrics = RatisMetrics.attach(config.self(), storeMetrics);
+
         Runnable changed =
                 () -> {
                     rpc.signal().signal();
@@ -172,11 +133,11 @@ final class RaftMember implements AutoCloseable {
             }
             var own = new OwnDivision(server, group, !start.waits());
             rpc.leaderLoss().watch(own);
-            return new RaftMember(own, start, rpc, metrics);
+            return new RaftMember(own, start, rpc);
         } catch (IOException | RuntimeException | InterruptedException e) {
             Closing.after(e, server);
             Closing.after(e, rpc.peers());
-            Closing.after(e, metrics);
+
             throw StartFailure.explain(config, folder, e);
         }
     }
@@ -192,7 +153,7 @@ final class RaftMember implements AutoCloseable {
 
     /** From now on, this member is in its group, with an empty log. */
     void join() throws IOException {
-        joining.set(true);
+        rpc.joining().set(true);
         try {
             RaftClientReply reply =
                     server.groupManagement(
@@ -211,48 +172,24 @@ final class RaftMember implements AutoCloseable {
         } catch (IOException | UncheckedIOException e) {
             throw StartFailure.explain(start.config(), start.folder(), e);
         } finally {
-            joining.set(false);
+            rpc.joining().set(false);
         }
     }
 
-    RaftServer.Division division() throws IOException {
-        return own.get();
+    OwnDivision own() {
+        return own;
     }
 
-    long lowestMatchIndex() throws IOException {
-        return status.lowestMatchIndex();
+    GroupStatus status() {
+        return status;
     }
 
-    PeerTls tls() {
-        return peers.tls();
+    RpcParts rpc() {
+        return rpc;
     }
 
     Leadership leadership() {
         return leadership;
-    }
-
-    PeerVersions versions() {
-        return versions;
-    }
-
-    PeerReports reports() {
-        return reports;
-    }
-
-    LeaderHistory history() {
-        return history;
-    }
-
-    void monitorHealth(Consumer<Throwable> onFault) {
-        monitor.start(own, onFault);
-    }
-
-    HealthFeed health() {
-        return monitor.feed();
-    }
-
-    MemberChangeGuard changes() {
-        return changes;
     }
 
     List<StoreActivity> activities() {
@@ -260,7 +197,7 @@ final class RaftMember implements AutoCloseable {
         try {
             RaftServer.Division division = own.get();
             // A joint configuration may be an earlier leader's.
-            if (changes.isBusy() || !division.getRaftConf().getPreviousPeers().isEmpty()) {
+            if (rpc.changes().isBusy() || !division.getRaftConf().getPreviousPeers().isEmpty()) {
                 activities.add(StoreActivity.MEMBERSHIP_CHANGE);
             }
             if (division.getStateMachine().getStateMachineStorage() instanceof Snapshots snapshots
@@ -273,27 +210,8 @@ final class RaftMember implements AutoCloseable {
         return activities;
     }
 
-    LeaderChannel channel() {
+    DivisionChannel channel() {
         return channel;
-    }
-
-    Standings standings() {
-        return standings;
-    }
-
-    /** Uses the call of linearizable reads, which every release serves. */
-    CompletableFuture<Void> ping(String id) {
-        return standings.ask(id).thenRun(() -> {});
-    }
-
-    StoreStatus status(
-            StoreConfig config,
-            long applied,
-            StateHead head,
-            long sizeBytes,
-            Optional<String> fault,
-            boolean closed) {
-        return status.of(config.self(), applied, head, sizeBytes, fault, closed);
     }
 
     /** Who counts for a majority. */
@@ -304,21 +222,15 @@ final class RaftMember implements AutoCloseable {
                 .collect(toSet());
     }
 
-    /** Members and how they are changed. */
-    List<RaftPeer> raftPeers() {
-        return status.peers();
-    }
-
     Members members() {
         return members;
     }
 
     @Override
     public void close() {
-        monitor.close();
-        reports.close();
-        peers.close();
+        rpc.monitor().close();
+        rpc.reports().close();
+        rpc.peers().close();
         Closing.logged(() -> ServerShutdown.close(own));
-        Closing.logged(metrics);
     }
 }

@@ -34,6 +34,7 @@ import io.trireme.store.auth.Auth;
 import io.trireme.store.core.AlarmRows;
 import io.trireme.store.core.Command;
 import io.trireme.store.core.CommandOutcome;
+import io.trireme.store.core.Enrollments;
 import io.trireme.store.core.Entry;
 import io.trireme.store.core.EntryReply;
 import io.trireme.store.core.Invariant;
@@ -79,10 +80,12 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -110,17 +113,16 @@ public final class RatisStore implements Store {
     private final Leases leases;
     private final Auth auth;
     private final Backups backups;
-    private final BackgroundLoop loneLeader;
-    private final BackgroundLoop expiry;
-    private final BackgroundLoop space;
-    private final BackgroundLoop logRetention;
+
+    private final List<BackgroundLoop> loops = new ArrayList<>();
+
     private final DataFolder folder;
     private final DataDisk disk;
     private final Optional<Instant> lastRepair;
     private final VersionUpgrade upgrade;
-    private final BackgroundLoop versionWatch;
+
     private final MemberBootstrap participation;
-    private final BackgroundLoop unaskedStop;
+
     private final HistoryWatch historyWatch;
     private final Timer commits;
     private final Timer reads;
@@ -228,16 +230,24 @@ public final class RatisStore implements Store {
                                                 metrics),
                                         followers,
                                         leaderChanged,
+                                        this::onRatisStop,
                                         this::onFault));
         var delivery = new EntryDelivery(member.channel(), this::ownReply, config.timeouts());
         this.proposer =
-                new ByThreadKind<>(
-                        () -> new Proposer(config.limits(), config.timeouts(), delivery, metrics));
-        metrics.registry().gauge("store.proposals.waiting", () -> this::proposalsWaiting);
+                new ByThreadKind<>(() ->
+                        new Proposer(
+                                config.limits(),
+                                config.timeouts(),
+                                member.rpc().monitor()::pipelineDepth,
+                                delivery,
+                                metrics));
+        Gauge<Integer> waiting =
+                () -> proposer.both().stream().mapToInt(Proposer::waitingCount).sum();
+        registry.gauge("store.proposals.waiting", () -> waiting);
         this.readIndex =
                 new ByThreadKind<>(() ->
                         new ReadIndex(
-                                member.standings(), member.channel().signal(), config.timeouts()));
+                                member.channel(), member.channel().signal(), config.timeouts()));
         comparison.proposeWith(this::submit);
         comparison.judgeBy(member::voters);
         this.backups =
@@ -248,27 +258,22 @@ public final class RatisStore implements Store {
         this.leases = times;
         this.auth = new ReplicatedAuth(users, this::awaitLinearizable, this::propose, times::fresh);
         Leadership leadership = member.leadership();
-        this.loneLeader = CheckQuorum.watch(config, leadership, this::onFault);
-        this.expiry =
-                LeaseExpiry.start(
-                        config.self(), clock, leadership::leads, this::submit, this::onFault);
-        this.space =
+        loops.add(CheckQuorum.watch(config, leadership, this::onFault));
+        loops.add(
+                new LeaseExpiry(config.self(), clock, leadership::leads, this::submit)
+                        .start(this::onFault));
+        loops.add(
                 SpaceWatch.start(
-                        config, rows, applied, leadership::leads, this::submit, this::onFault);
-        this.logRetention = LogRetention.start(config, member, this::onFault);
+                        config, rows, applied, leadership::leads, this::submit, this::onFault));
+        loops.add(LogRetention.start(config, member, this::onFault));
         this.upgrade = new VersionUpgrade(member, folder::clusterVersion, this::submit);
-        this.versionWatch = upgrade.watch(config.self(), this::onFault);
+        loops.add(upgrade.watch(config.self(), this::onFault));
         this.participation =
-                MemberBootstrap.start(start, cluster, member, this::submit, this::onFault);
-        member.monitorHealth(this::onFault);
+                new MemberBootstrap(start, cluster, member, this::submit, this::onFault);
+        member.rpc().monitor().start(member.own(), this::onFault);
         this.historyWatch = new HistoryWatch(start, member, own, histories, this::onFault);
         this.commits = registry.timer("store.commit");
         this.reads = registry.timer("store.read.barrier");
-        this.unaskedStop =
-                RatisShutdownMonitor.watch(
-                        config.self(),
-                        () -> status().role() == StoreStatus.Role.STOPPED,
-                        this::onFault);
     }
 
     @Override
@@ -411,10 +416,6 @@ public final class RatisStore implements Store {
         return proposer.current().propose(command);
     }
 
-    private int proposalsWaiting() {
-        return proposer.both().stream().mapToInt(Proposer::waitingCount).sum();
-    }
-
     @Override
     public Watch watch(KeyRange range, Revision from) {
         serving.require();
@@ -480,13 +481,14 @@ public final class RatisStore implements Store {
 
     @Override
     public StoreStatus status() {
-        return member.status(
-                config,
-                applied.value(),
-                own.head(),
-                own.sizeBytes(),
-                serving.findSentence(),
-                serving.isClosed());
+        return member.status()
+                .of(
+                        config.self(),
+                        applied.value(),
+                        own.head(),
+                        own.sizeBytes(),
+                        serving.findSentence(),
+                        serving.isClosed());
     }
 
     /**
@@ -496,7 +498,7 @@ public final class RatisStore implements Store {
      */
     public void reloadTls(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> cas)
             throws SSLException {
-        member.tls().reload(chain, key, cas);
+        member.rpc().tls().reload(chain, key, cas);
     }
 
     @Override
@@ -517,21 +519,12 @@ public final class RatisStore implements Store {
 
     /** Keeps any leader from raising the cluster version while this member may be rolled back. */
     public void reportTrialWhile(BooleanSupplier condition) {
-        member.versions().reportTrialWhile(condition);
+        member.rpc().versions().reportTrialWhile(condition);
     }
 
     @Override
     public List<StoreActivity> activities() {
         return member.activities();
-    }
-
-    /**
-     * Asks another member for a response that needs neither its disk nor a quorum; never blocks.
-     * The result fails if there is none within the timeout of one attempt. It is completed on a
-     * connection's thread, which must not be held up.
-     */
-    public CompletableFuture<Void> ping(String id) {
-        return member.ping(id);
     }
 
     /** Returns the start of this member's last self-repair. */
@@ -546,7 +539,7 @@ public final class RatisStore implements Store {
 
     /** As {@link #health}, for threads that wait for a symptom. */
     public HealthFeed healthFeed() {
-        return member.health();
+        return member.rpc().monitor().feed();
     }
 
     @Override
@@ -556,12 +549,12 @@ public final class RatisStore implements Store {
 
     /** Returns the channel for status reports between the members' programs. */
     public PeerReports reports() {
-        return member.reports();
+        return member.rpc().reports();
     }
 
     /** Returns this member's last contact with a quorum, and how the last leadership ended. */
     public LeaderHistory leaderHistory() {
-        return member.history();
+        return member.rpc().history();
     }
 
     /** Returns this member's metrics; {@link #status} has the other values of etcd's metrics. */
@@ -579,12 +572,25 @@ public final class RatisStore implements Store {
 
     /** The id of this member's data directory, if its state records one. */
     Optional<UUID> enrolled() {
-        return own.enrolled(config.self());
+        return own.readIfOpen(view -> Enrollments.folder(view, config.self()), Optional.empty());
     }
 
     private Optional<EntryReply> ownReply(Entry entry, long index, long limitNanos)
             throws InterruptedException {
-        return applied.await(index, limitNanos) ? own.reply(entry) : Optional.empty();
+        return applied.await(index, limitNanos)
+                ? own.readIfOpen(view -> new StateReader(view).reply(entry), Optional.empty())
+                : Optional.empty();
+    }
+
+    /**
+     * Ratis stops a member by itself if its apply thread fails, and tells nobody. One that the
+     * others have removed is stopped too, and hears of that cause within the delay.
+     */
+    private void onRatisStop() {
+        if (member != null && !serving.isClosed()) {
+            var stopped = new IllegalStateException("Ratis stopped the member; see the log above");
+            CompletableFuture.delayedExecutor(10, TimeUnit.SECONDS).execute(() -> onFault(stopped));
+        }
     }
 
     private void onFault(Throwable cause) {
@@ -605,13 +611,9 @@ public final class RatisStore implements Store {
         Closing.logged(() -> member.leadership().leave(config.timeouts().close()));
         historyWatch.close();
         serving.close();
-        unaskedStop.close();
+        loops.forEach(BackgroundLoop::close);
         participation.close();
-        expiry.close();
-        space.close();
-        logRetention.close();
-        versionWatch.close();
-        loneLeader.close();
+
         proposer.both().forEach(Proposer::close);
         watches.close();
         member.close();

@@ -1,5 +1,6 @@
 package io.trireme.store.ratis;
 
+import io.trireme.common.io.Durable;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DamagedData;
 import io.trireme.store.ratis.files.DataFolder;
@@ -25,20 +26,10 @@ import java.util.function.Supplier;
  * directory, and is promoted. It runs on the thread of {@link MemberBootstrap} and has no time
  * limit, because the state may be large.
  */
-final class Rejoin {
+record Rejoin(StoreConfig config, DataFolder folder, CountDownLatch closed) {
     private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);
     private static final long PAUSE_MILLIS = 200;
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-    private final StoreConfig config;
-    private final DataFolder folder;
-    private final CountDownLatch closed;
-
-    Rejoin(StoreConfig config, DataFolder folder, CountDownLatch closed) {
-        this.config = config;
-        this.folder = folder;
-        this.closed = closed;
-    }
 
     private interface Step {
         /** Returns the reason to try again, if any. */
@@ -64,7 +55,7 @@ final class Rejoin {
                 return;
             }
             // Ratis renames its configuration file into place without syncing the directory.
-            DataFolder.sync(MemberStart.logOf(config, folder).resolve("current"));
+            Durable.sync(folder.log(config.clusterId()).resolve("current"));
             repair.enter(Stage.PROMOTING, folder);
             if (complete(() -> steps.promote(repair))) {
                 finish(repair);

@@ -13,27 +13,18 @@ import io.trireme.store.ratis.rows.AuthCache;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Users and roles of a replicated store, as a member offers them. */
-final class ReplicatedAuth implements Auth {
-    private final AuthCache cache;
-    private final Runnable awaitLinearizable;
-    private final Function<Command, CommandOutcome> proposer;
-    private final Supplier<LeaseId> freshLease;
-
-    /**
-     * @param awaitLinearizable after it returns, the rows hold all that was acknowledged before
-     * @param proposer has a command applied
-     */
-    ReplicatedAuth(
-            AuthCache cache,
-            Runnable awaitLinearizable,
-            Function<Command, CommandOutcome> proposer,
-            Supplier<LeaseId> freshLease) {
-        this.cache = cache;
-        this.awaitLinearizable = awaitLinearizable;
-        this.proposer = proposer;
-        this.freshLease = freshLease;
-    }
+/**
+ * Users and roles of a replicated store, as a member offers them.
+ *
+ * @param awaitLinearizable after it returns, the rows hold all that was acknowledged before
+ * @param proposer has a command applied
+ */
+record ReplicatedAuth(
+        AuthCache cache,
+        Runnable awaitLinearizable,
+        Function<Command, CommandOutcome> proposer,
+        Supplier<LeaseId> freshLease)
+        implements Auth {
 
     @Override
     public AuthState state() {

@@ -15,27 +15,17 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** The leases of a replicated store, as a member offers them. */
-final class ReplicatedLeases implements Leases {
+record ReplicatedLeases(
+        LeaseClock clock,
+        Function<Command, LeaseOutcome> proposer,
+        Function<Command, LeaseOutcome> overQuota,
+        ReplicatedLeases.Reader reader)
+        implements Leases {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
     /** Reads what the rows hold after all that was acknowledged before the call. */
     interface Reader {
         <T> T read(Function<RowView, T> reader);
-    }
-
-    private final LeaseClock clock;
-    private final Function<Command, LeaseOutcome> proposer;
-    private final Function<Command, LeaseOutcome> overQuota;
-    private final Reader reader;
-    private final SecureRandom random = new SecureRandom();
-
-    ReplicatedLeases(
-            LeaseClock clock,
-            Function<Command, LeaseOutcome> proposer,
-            Function<Command, LeaseOutcome> overQuota,
-            Reader reader) {
-        this.clock = clock;
-        this.proposer = proposer;
-        this.overQuota = overQuota;
-        this.reader = reader;
     }
 
     @Override
@@ -60,7 +50,7 @@ final class ReplicatedLeases implements Leases {
     LeaseId fresh() {
         LeaseId id = LeaseId.NONE;
         while (id.equals(LeaseId.NONE)) {
-            id = new LeaseId(random.nextLong() & Long.MAX_VALUE);
+            id = new LeaseId(RANDOM.nextLong() & Long.MAX_VALUE);
         }
         return id;
     }

@@ -19,7 +19,6 @@ import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.rows.Applied;
 import io.trireme.store.ratis.rows.RocksRows;
-import io.trireme.store.ratis.transport.PeerProtocol;
 
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -35,7 +34,6 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Creates a member's data directory from a backup. The backup becomes a checkpoint, and the log
@@ -85,21 +83,13 @@ public final class RestoredMember {
     }
 
     /**
-     * As {@link #make(StoreConfig, Path, Revision)}, with some entries changed or left out. The new
-     * cluster records no ancestors, so no server or node takes it for the successor of its own.
+     * As above, but a drill changes or leaves out some entries. Its cluster records no ancestors,
+     * so no server or node takes it for the successor of its own.
      *
-     * @param filter must be the same on all members, and must not change an entry's key
+     * @param filter a drill's; it must be the same on all members, and must not change an entry's
+     *     key
      */
-    public static BackupSummary makeDrill(
-            StoreConfig config,
-            Path file,
-            Revision first,
-            Function<KeyValue, Optional<KeyValue>> filter)
-            throws IOException {
-        return make(config, file, first, Optional.of(filter));
-    }
-
-    private static BackupSummary make(
+    public static BackupSummary make(
             StoreConfig config,
             Path file,
             Revision first,
@@ -125,21 +115,16 @@ public final class RestoredMember {
     }
 
     private static void requireFree(Path target) throws IOException {
-        if (Files.notExists(target)) {
-            return;
-        }
-        try (Stream<Path> files = Files.list(target)) {
-            if (files.findAny().isPresent()) {
-                throw new DataFolderException(
-                        "data directory "
-                                + target
-                                + " is not empty; a restore needs an empty or missing one");
-            }
+        if (!DataFolder.list(target).isEmpty()) {
+            throw new DataFolderException(
+                    "data directory "
+                            + target
+                            + " is not empty; a restore needs an empty or missing one");
         }
     }
 
     private BackupSummary fill(Path file, Revision first) throws IOException {
-        Path group = folder.raft().resolve(PeerProtocol.groupId(config).getUuid().toString());
+        Path group = folder.log(config.clusterId());
         try (RaftStorage storage =
                 StorageImplUtils.newRaftStorage(
                         group.toFile(),

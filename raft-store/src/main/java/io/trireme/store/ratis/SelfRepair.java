@@ -16,7 +16,6 @@ import io.trireme.store.ratis.history.AppliedMark;
 import io.trireme.store.ratis.history.HistoryGuard;
 import io.trireme.store.ratis.log.LogLock;
 import io.trireme.store.ratis.log.RaftFiles;
-import io.trireme.store.ratis.log.VoteFile;
 import io.trireme.store.ratis.membership.RemoteGroup;
 import io.trireme.store.ratis.membership.RepairSteps;
 import io.trireme.store.ratis.membership.RepairSteps.Abandoned;
@@ -58,13 +57,13 @@ final class SelfRepair implements AutoCloseable {
         this.config = config;
         this.folder = folder;
         this.clock = clock;
-        this.log = MemberStart.logOf(config, folder);
+        this.log = folder.log(config.clusterId());
     }
 
-    private RemoteGroup group() throws IOException {
+    private RemoteGroup group() {
         if (group == null) {
             List<String> others =
-                    storedMembers().stream()
+                    StoredPeers.readIfWhole(log).stream()
                             .filter(peer -> !peer.getId().toString().equals(config.self()))
                             .map(RaftPeer::getAddress)
                             .toList();
@@ -80,7 +79,7 @@ final class SelfRepair implements AutoCloseable {
             // The lock keeps a second process from retiring the directory of a running member.
             try (var _ = LogLock.take(folder, log)) {
                 new HistoryGuard(config, folder, mark.get(), _ -> {})
-                        .checkBeforeStart(group().client(), storedMembers());
+                        .checkBeforeStart(group().client(), StoredPeers.readIfWhole(log));
             }
         }
     }
@@ -101,9 +100,9 @@ final class SelfRepair implements AutoCloseable {
                         Snapshots.newestIndex(log.resolve("sm")));
         Optional<String> fault =
                 new StartCheck(config.self(), folder, group())
-                        .findFault(start.enrollment(), lastIndex, storedMembers());
+                        .findFault(start.enrollment(), lastIndex, StoredPeers.readIfWhole(log));
         return fault.isEmpty() && last.isPresent()
-                ? VoteFile.findDamage(log, last.get().getTerm())
+                ? RaftFiles.findLowTerm(log, last.get().getTerm())
                 : fault;
     }
 
@@ -147,7 +146,8 @@ final class SelfRepair implements AutoCloseable {
                             .formatted(recent.get()));
         }
         long missing =
-                DataDisk.of(config.dataFolder()).shortfallBytes(DamagedData.stateBytes(folder));
+                DataDisk.of(config.dataFolder())
+                        .shortfallBytes(DataFolder.sizeBytes(folder.state()));
         if (missing > 0) {
             throw new Abandoned(
                     "a second copy needs %d MiB more free space"
@@ -202,15 +202,6 @@ final class SelfRepair implements AutoCloseable {
 
     private Optional<RepairRecord> findBegun() {
         return folder.record().interruptedRepair();
-    }
-
-    private List<RaftPeer> storedMembers() throws IOException {
-        try {
-            return StoredPeers.read(log).orElse(List.of());
-        } catch (DataFolderException e) {
-            LOG.debug("the stored members are unreadable; asking only the configured ones", e);
-            return List.of();
-        }
     }
 
     @Override

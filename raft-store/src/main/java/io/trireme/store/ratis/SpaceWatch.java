@@ -27,33 +27,20 @@ import java.util.function.Consumer;
  * by commands in the log. Every member notes how old its history is, so that a new leader knows.
  * Between two rounds the quota may be passed by what is written in {@value #ROUND_MILLIS} ms.
  */
-final class SpaceWatch {
+record SpaceWatch(
+        String self,
+        RocksRows rows,
+        SpaceQuota quota,
+        HistoryAge history,
+        BooleanSupplier leads,
+        Consumer<Command> proposer) {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceWatch.class);
     private static final long ROUND_MILLIS = 100;
 
     /** Without new entries, history still ages, and a failed proposal must be repeated. */
     private static final Duration IDLE_MAX = Duration.ofSeconds(1);
 
-    private final String self;
-    private final RocksRows rows;
-    private final SpaceQuota quota;
-    private final HistoryAge history;
-    private final BooleanSupplier leads;
-    private final Consumer<Command> proposer;
-
-    private SpaceWatch(
-            StoreConfig config, RocksRows rows, BooleanSupplier leads, Consumer<Command> proposer) {
-        this.self = config.self();
-        this.rows = rows;
-        this.quota = config.upkeep().quota();
-        this.history = new HistoryAge(config.upkeep().retention());
-        this.leads = leads;
-        this.proposer = proposer;
-    }
-
     /**
-     * Begins.
-     *
      * @param onFault told when the watch ends by a fault; a member without it must not go on
      */
     static BackgroundLoop start(
@@ -63,7 +50,14 @@ final class SpaceWatch {
             BooleanSupplier leads,
             Consumer<Command> proposer,
             Consumer<Throwable> onFault) {
-        var watch = new SpaceWatch(config, rows, leads, proposer);
+        var watch =
+                new SpaceWatch(
+                        config.self(),
+                        rows,
+                        config.upkeep().quota(),
+                        new HistoryAge(config.upkeep().retention()),
+                        leads,
+                        proposer);
         return MemberLoops.start(
                 "store-" + config.self() + "-space",
                 Duration.ofMillis(ROUND_MILLIS),

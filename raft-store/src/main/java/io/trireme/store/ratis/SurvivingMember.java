@@ -1,7 +1,5 @@
 package io.trireme.store.ratis;
 
-import static java.util.Objects.requireNonNull;
-
 import io.trireme.store.backup.BackupOrigin;
 import io.trireme.store.backup.BackupSummary;
 import io.trireme.store.backup.BackupWriter;
@@ -17,7 +15,6 @@ import io.trireme.store.ratis.rows.Applied;
 import io.trireme.store.ratis.rows.EntryWrite;
 import io.trireme.store.ratis.rows.RocksFiles;
 import io.trireme.store.ratis.rows.RocksRows;
-import io.trireme.store.ratis.transport.PeerProtocol;
 
 import org.apache.ratis.server.protocol.TermIndex;
 
@@ -81,9 +78,7 @@ public final class SurvivingMember implements AutoCloseable {
     }
 
     private static Path requireGroup(DataFolder folder, MemberRecord identity) {
-        Path group =
-                folder.raft()
-                        .resolve(PeerProtocol.groupId(identity.clusterId()).getUuid().toString());
+        Path group = folder.log(identity.clusterId());
         if (!Files.isDirectory(group.resolve("current"))) {
             throw new DataFolderException("the raft log in " + group + " is missing");
         }
@@ -120,24 +115,12 @@ public final class SurvivingMember implements AutoCloseable {
                 RaftFiles.last(group)
                         .filter(entry -> entry.compareTo(received) > 0)
                         .orElse(received);
-        long checkpointBytes = checkpoint.isPresent() ? sizeBytes(checkpoint.get()) : 0;
+        long checkpointBytes = checkpoint.isPresent() ? DataFolder.sizeBytes(checkpoint.get()) : 0;
         return new Content(
-                Math.max(sizeBytes(folder.state()), checkpointBytes),
-                sizeBytes(group.resolve("current")),
+                Math.max(DataFolder.sizeBytes(folder.state()), checkpointBytes),
+                DataFolder.sizeBytes(group.resolve("current")),
                 last.getTerm(),
                 last.getIndex());
-    }
-
-    private static long sizeBytes(Path folder) throws IOException {
-        long bytes = 0;
-        if (Files.isDirectory(folder)) {
-            try (var files = Files.list(folder)) {
-                for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    bytes += Files.size(file);
-                }
-            }
-        }
-        return bytes;
     }
 
     /**
@@ -145,11 +128,7 @@ public final class SurvivingMember implements AutoCloseable {
      *
      * @param replayed the number of entries that were in the log but not in the state
      */
-    public record Recovered(BackupSummary backup, long replayed) {
-        public Recovered {
-            requireNonNull(backup, "backup");
-        }
-    }
+    public record Recovered(BackupSummary backup, long replayed) {}
 
     /**
      * Writes a backup.
@@ -213,8 +192,8 @@ public final class SurvivingMember implements AutoCloseable {
     /** Real copies: RocksDB must not be able to touch the member's files. */
     private static void copy(Path from, Path to) throws IOException {
         Files.createDirectories(to);
-        try (var files = Files.list(from)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
+        for (Path file : DataFolder.list(from)) {
+            if (Files.isRegularFile(file)) {
                 Files.copy(file, to.resolve(file.getFileName()));
             }
         }

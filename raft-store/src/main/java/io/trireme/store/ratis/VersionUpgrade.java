@@ -78,7 +78,7 @@ final class VersionUpgrade {
             return;
         }
         try {
-            MemberVersion own = member.versions().report(self);
+            MemberVersion own = member.rpc().versions().report(self);
             if (!own.settled() && !own.founder()) {
                 return;
             }
@@ -110,7 +110,7 @@ final class VersionUpgrade {
             if (leader.filter(ids::contains).isEmpty()) {
                 return;
             }
-            var plan = new VersionPlan(askResponding(voters));
+            var plan = ask(voters, new TreeMap<>());
             // A leader of 0.4.0 can run at the old version, so its followers must propose.
             MemberVersion leaders = plan.members().get(leader.orElseThrow());
             if (!member.leadership().leads()
@@ -133,16 +133,19 @@ final class VersionUpgrade {
         }
     }
 
-    private SortedMap<String, MemberVersion> askResponding(List<Member> members) {
+    /**
+     * @param failures gets the reason of each member that does not respond
+     */
+    private VersionPlan ask(List<Member> members, SortedMap<String, String> failures) {
         var reports = new TreeMap<String, MemberVersion>();
         for (Member one : members) {
             try {
-                reports.put(one.id(), member.versions().ask(one.id(), one.address()));
+                reports.put(one.id(), member.rpc().versions().ask(one.id(), one.address()));
             } catch (IOException e) {
-                LOG.atDebug().addKeyValue("member", one.id()).setCause(e).log("version is unknown");
+                failures.put(one.id(), e.getMessage());
             }
         }
-        return reports;
+        return new VersionPlan(reports);
     }
 
     /** Raises the version without waiting for it to be due. */
@@ -176,18 +179,14 @@ final class VersionUpgrade {
         if (members.isEmpty()) {
             throw new IOException("this member is stopping");
         }
-        var reports = new TreeMap<String, MemberVersion>();
-        for (Member one : members) {
-            try {
-                reports.put(one.id(), member.versions().ask(one.id(), one.address()));
-            } catch (IOException e) {
-                throw new IOException(
-                        "the version of member %s is unknown (%s); bring it back or remove it"
-                                .formatted(one.id(), e.getMessage()),
-                        e);
-            }
+        var failures = new TreeMap<String, String>();
+        VersionPlan plan = ask(members, failures);
+        if (!failures.isEmpty()) {
+            throw new IOException(
+                    "the version of member %s is unknown (%s); bring it back or remove it"
+                            .formatted(failures.firstKey(), failures.firstEntry().getValue()));
         }
-        return new VersionPlan(reports);
+        return plan;
     }
 
     private VersionOutcome raise(List<Member> asked, ClusterVersion target) {
@@ -195,7 +194,8 @@ final class VersionUpgrade {
         if (member.activities().contains(StoreActivity.MEMBERSHIP_CHANGE)) {
             return changing;
         }
-        return member.changes()
+        return member.rpc()
+                .changes()
                 .whileFrozen(
                         () -> member.members().all().equals(asked) ? propose(target) : changing)
                 .orElse(changing);

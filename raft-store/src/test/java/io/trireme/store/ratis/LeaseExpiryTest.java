@@ -36,7 +36,7 @@ class LeaseExpiryTest {
             clock.applied(new LeaseChange(lease.id(), true), Optional.of(lease));
         }
         now.set(2_000_000_000L);
-        try (var _ = LeaseExpiry.start("n1", clock, () -> true, this::end, fault::complete)) {
+        try (var _ = new LeaseExpiry("n1", clock, () -> true, this::end).start(fault::complete)) {
             await().until(() -> clock.over(1).isEmpty());
         }
         assertFalse(fault.isDone());
@@ -50,7 +50,7 @@ class LeaseExpiryTest {
                 () -> {
                     throw broken;
                 };
-        try (var _ = LeaseExpiry.start("n1", clock, leads, this::end, fault::complete)) {
+        try (var _ = new LeaseExpiry("n1", clock, leads, this::end).start(fault::complete)) {
             assertEquals(broken, fault.get(30, TimeUnit.SECONDS));
         }
     }

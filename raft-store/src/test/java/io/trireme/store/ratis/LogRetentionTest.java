@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
 
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 final class LogRetentionTest {
@@ -14,13 +14,13 @@ final class LogRetentionTest {
 
     @Test
     void segmentsBeyondTheLimitAreDeletedOldestFirst() {
-        assertEquals(List.of(10L, 20L), LogRetention.plan(segments, 45, 17));
-        assertEquals(List.of(), LogRetention.plan(segments, 45, 25));
+        assertEquals(Optional.of(20L), LogRetention.plan(segments, 45, 17));
+        assertEquals(Optional.empty(), LogRetention.plan(segments, 45, 25));
     }
 
     @Test
     void aSegmentWithANeededEntryStaysWhateverItsSize() {
-        assertEquals(List.of(10L, 20L), LogRetention.plan(segments, 30, 0));
-        assertEquals(List.of(), LogRetention.plan(segments, -1, 0));
+        assertEquals(Optional.of(20L), LogRetention.plan(segments, 30, 0));
+        assertEquals(Optional.empty(), LogRetention.plan(segments, -1, 0));
     }
 }

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
@@ -43,7 +44,7 @@ final class MemberCloseIT {
         try (var group = new TestGroup(directory, StoreLimits.DEFAULT, 1).openAll()) {
             String id = group.awaitLeader();
             RatisStore store = group.store(id);
-            var division = ((RaftMember) field(store, "member")).division();
+            var division = ((RaftMember) field(store, "member")).own().get();
             store.commit(Transaction.put(Bytes.utf8("key"), Bytes.utf8("value")));
             Revision last = store.currentRevision();
             var close = new FutureTask<Void>(byRatis ? division::close : store::close, null);
@@ -65,7 +66,7 @@ final class MemberCloseIT {
             RatisStore store = group.store(id);
             store.commit(Transaction.put(Bytes.utf8("key"), Bytes.utf8("value")));
             var member = (RaftMember) field(store, "member");
-            var division = member.division();
+            var division = member.own().get();
             Object updater =
                     ((Supplier<?>) field(field(division, "state"), "stateMachineUpdater")).get();
             var close = new FutureTask<Void>(member::close, null);
@@ -112,5 +113,20 @@ final class MemberCloseIT {
 
     private static Object field(Class<?> type, String name, Object target) throws Exception {
         return tryToReadFieldValue(type.getDeclaredField(name), target).get();
+    }
+
+    @Test
+    void aMemberThatRatisStopsByItselfHasAFault(@TempDir Path directory) throws Exception {
+        try (var lone = new TestGroup(directory, StoreLimits.DEFAULT, 1).openAll()) {
+            String id = lone.awaitLeader();
+
+            Thread.getAllStackTraces().keySet().stream()
+                    .filter(thread -> thread.getName().matches(id + "@.*-StateMachineUpdater"))
+                    .forEach(Thread::interrupt);
+
+            assertEquals(
+                    "Ratis stopped the member; see the log above",
+                    lone.store(id).fault().get(1, TimeUnit.MINUTES).getMessage());
+        }
     }
 }

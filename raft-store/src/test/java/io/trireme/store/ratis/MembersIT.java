@@ -252,7 +252,7 @@ class MembersIT {
 
         String stalled = group.newcomer();
         try (var _ = reportVersion(stalled, _ -> {});
-                var peers = new PeerClient(PeerTls.read(group.config(leader).tls()), 1 << 20)) {
+                var peers = new PeerClient(PeerTls.read(group.config(leader)), 1 << 20)) {
             var adding = beginToAdd(peers, leader, stalled);
             put(leader(), 50, 150);
             assertFalse(adding.isDone(), adding::toString);
@@ -284,7 +284,7 @@ class MembersIT {
         String stalled = group.newcomer();
 
         try (var _ = reportVersion(stalled, holdsChunks);
-                var peers = new PeerClient(PeerTls.read(group.config(leader).tls()), 1 << 20)) {
+                var peers = new PeerClient(PeerTls.read(group.config(leader)), 1 << 20)) {
             var _ = beginToAdd(peers, leader, stalled);
             until(() -> heartbeats.get() >= 3);
             assertEquals(1, chunks.get());
@@ -306,7 +306,7 @@ class MembersIT {
         var health = new HealthMessage(config.clusterId(), id, List.of());
         return PeerServer.open(
                 config.peers().get(id),
-                PeerTls.read(config.tls()),
+                PeerTls.read(config),
                 1 << 20,
                 () -> {
                     var routes = new Routes(() -> {});
@@ -328,7 +328,7 @@ class MembersIT {
         var info = peers.call(group.address(leader), Calls.DESCRIBE_GROUP, question, limit);
         var members = new ArrayList<>(group.store(leader).members().all());
         members.add(new Member(id, group.address(id), Optional.empty(), true));
-        var change = StoredPeers.change(info.getConf().orElseThrow(), members);
+        var change = StoredPeers.change(info.getConf().orElseThrow(), members, 1);
         var request = new SetConfigurationRequest(client, to, groupId, 2, change);
         return peers.begin(group.address(leader), Calls.CHANGE_MEMBERS, request, limit);
     }

@@ -133,8 +133,7 @@ class OtherHistoryIT {
     void damagedMemberDoesNotRepairItselfFromARevertedMajority() throws IOException {
         revertMajority(60);
         Path log =
-                MemberStart.logOf(
-                        group.config(third), DataFolder.existing(group.dataFolder(third)));
+                DataFolder.existing(group.dataFolder(third)).log(group.config(third).clusterId());
         Files.writeString(log.resolve("current/raft-meta"), "damaged");
 
         assertDoesNotStart(group.config(third), FORKED);
@@ -160,7 +159,7 @@ class OtherHistoryIT {
                         .setPreviousLog(TermIndex.valueOf(99, 2).toProto())
                         .build();
 
-        try (var client = new PeerClient(PeerTls.read(config.tls()), 1 << 20)) {
+        try (var client = new PeerClient(PeerTls.read(config), 1 << 20)) {
             assertThrows(
                     IOException.class,
                     () ->
@@ -183,7 +182,8 @@ class OtherHistoryIT {
             put("production", 1);
         }
         StoreConfig inPlace = alone("in-place", group.config(third).peers().get(third));
-        RestoredMember.makeDrill(inPlace, folder.resolve("drill.backup"), FIRST, Optional::of);
+        RestoredMember.make(
+                inPlace, folder.resolve("drill.backup"), FIRST, Optional.of(Optional::of));
         try (var _ = open(inPlace)) {
             group.close(returning);
             group.open(returning);

@@ -438,7 +438,7 @@ class SelfRepairIT {
     }
 
     private Path raftFile(String id, String name) {
-        return MemberStart.logOf(group.config(id), directory(id)).resolve("current", name);
+        return directory(id).log(group.config(id).clusterId()).resolve("current", name);
     }
 
     private List<String> others() {

@@ -121,14 +121,14 @@ final class StartPlanTest {
                 new StoreConfig(
                         "c", "a", peers, DIRECTORY, new StoreTls(DIRECTORY, DIRECTORY, DIRECTORY));
         if (settings.contains("repairs")) {
-            StoreUpkeep usual = config.upkeep();
+            StoreUpkeep defaults = config.upkeep();
             var repair = Optional.of(new StoreRepair(Duration.ofHours(1), Duration.ofMinutes(1)));
             config =
                     config.with(
                             new StoreUpkeep(
-                                    usual.quota(),
-                                    usual.retention(),
-                                    usual.versionDelay(),
+                                    defaults.quota(),
+                                    defaults.retention(),
+                                    defaults.versionDelay(),
                                     repair));
         }
         return settings.contains("joins") ? config.joining(Optional.empty()) : config;

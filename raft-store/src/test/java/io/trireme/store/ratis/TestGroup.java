@@ -82,6 +82,11 @@ public final class TestGroup implements AutoCloseable {
         return this;
     }
 
+    /** A member that is never opened, for its certificate. */
+    public static StoreConfig alone(Path folder, StoreTls tls) {
+        return new StoreConfig("test", "m", Map.of("m", new InetSocketAddress(0)), folder, tls);
+    }
+
     /** Ports that stay ours while nobody listens on them. */
     public static List<Integer> freePorts(int count) {
         var ports = new FreePorts(RandomGenerator.getDefault());

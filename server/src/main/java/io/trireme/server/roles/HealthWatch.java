@@ -4,16 +4,9 @@ import io.trireme.store.health.Health;
 import io.trireme.store.watch.HealthFeed;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 
-/**
- * The store's health model, as a candidate for a Lease reads it.
- *
- * @param ping completes when the named member responds, and must not block
- */
-record HealthWatch(HealthFeed health, Function<String, CompletableFuture<Void>> ping) {
+/** The store's health model, as a candidate for a Lease reads it. */
+record HealthWatch(HealthFeed health) {
     private static final Duration POLL = Duration.ofMillis(200);
 
     boolean shouldYield() {
@@ -27,16 +20,12 @@ record HealthWatch(HealthFeed health, Function<String, CompletableFuture<Void>> 
     void awaitUnhealthy(String server) throws InterruptedException {
         while (true) {
             health.awaitSymptom();
-            var responded = new AtomicBoolean();
-            do {
-                if (isUnhealthy(server)) {
-                    if (responded.get()) {
-                        return;
-                    }
-                    var _ = ping.apply(server).thenRun(() -> responded.set(true));
-                }
-                Thread.sleep(POLL);
-            } while (isUnhealthy(server));
+            boolean wasUnhealthy = isUnhealthy(server);
+            long responses = health.responses(server);
+            Thread.sleep(POLL);
+            if (wasUnhealthy && health.responses(server) > responses && isUnhealthy(server)) {
+                return;
+            }
         }
     }
 

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -51,7 +50,6 @@ public final class Roles implements OwnHealth.Components, AutoCloseable {
      *
      * @param controllers all but the election
      * @param members of the store, whose names are the servers'
-     * @param ping completes when the named member responds
      * @param clients makes the client of a user
      * @param beforeControllers runs at the start of each term of the controllers
      */
@@ -59,7 +57,6 @@ public final class Roles implements OwnHealth.Components, AutoCloseable {
             ServerConfig server,
             ControllerManagerConfig controllers,
             Members members,
-            Function<String, CompletableFuture<Void>> ping,
             HealthFeed health,
             Function<String, ApiClient> clients,
             Runnable beforeControllers) {
@@ -73,7 +70,7 @@ public final class Roles implements OwnHealth.Components, AutoCloseable {
 
         private ElectionConfig election(RolePreference preference, String lease) {
             var silence =
-                    new SilenceWatch(server.name(), server.leases().length(), members::all, ping);
+                    new SilenceWatch(server.name(), server.leases().length(), members::all, health);
             return new ElectionConfig(
                     ControllerManagerConfig.LEASE_NAMESPACE,
                     lease,
@@ -82,11 +79,7 @@ public final class Roles implements OwnHealth.Components, AutoCloseable {
                     server.leases().renewDeadline(),
                     server.leases().retryPeriod(),
                     new OtherServers(
-                            server.name(),
-                            preference,
-                            members,
-                            silence,
-                            new HealthWatch(health, ping)));
+                            server.name(), preference, members, silence, new HealthWatch(health)));
         }
     }
 

@@ -3,7 +3,7 @@ package io.trireme.server.roles;
 import java.time.Duration;
 
 /**
- * Decides from rounds of pings when another server has gone silent; pure.
+ * Decides from rounds of probes when another server has gone silent; pure.
  *
  * <p>Silence is counted in rounds, so a pause of this process adds at most one. After the first, a
  * round counts only if a quorum responded in it: otherwise this server may be the one that is cut
@@ -33,7 +33,7 @@ final class SilenceDetector {
         this.roundsNeeded = Math.ceilDiv(silenceMillis, ROUND.toMillis());
     }
 
-    /** Whether the next round must also ping the other voters. */
+    /** Whether the next round must also look at the other voters. */
     boolean needsQuorum() {
         return silentRounds > 0;
     }
@@ -41,7 +41,7 @@ final class SilenceDetector {
     /**
      * Ends a round.
      *
-     * @param server whether a response of the server arrived in it, to any ping
+     * @param server whether a response of the server arrived in it, to any probe
      * @param quorum whether responses of a quorum did
      * @return whether to report the server as silent
      */

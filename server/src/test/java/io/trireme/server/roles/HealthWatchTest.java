@@ -20,6 +20,7 @@ import io.trireme.store.health.Symptom;
 import io.trireme.store.watch.HealthFeed;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -29,10 +30,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Function;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /** Two electors, of which s1 leads and turns unhealthy. The Lease outlasts the test. */
 final class HealthWatchTest {
@@ -40,10 +41,24 @@ final class HealthWatchTest {
 
     private final FakeApiServer server = new FakeApiServer(InstantSource.system());
     private final SortedMap<String, Symptom> unhealthy = new ConcurrentSkipListMap<>();
-    private final Map<String, HealthFeed> feeds = new TreeMap<>();
+    private final Map<String, HealthFeed> feeds = new ConcurrentSkipListMap<>();
+    private final ScheduledExecutorService probes = Executors.newSingleThreadScheduledExecutor();
+
+    @BeforeEach
+    void probe() {
+        var _ =
+                probes.scheduleWithFixedDelay(
+                        () ->
+                                feeds.values()
+                                        .forEach(feed -> feeds.keySet().forEach(feed::responded)),
+                        0,
+                        50,
+                        TimeUnit.MILLISECONDS);
+    }
 
     @AfterEach
     void close() {
+        probes.close();
         server.close();
     }
 
@@ -95,15 +110,13 @@ final class HealthWatchTest {
         feeds.put(name, new HealthFeed(Health.initial(name)));
         Duration lease = Duration.ofHours(1);
         var members = new FixedMembers(List.of());
-        Function<String, CompletableFuture<Void>> ping =
-                _ -> CompletableFuture.completedFuture(null);
         var rivals =
                 new OtherServers(
                         name,
                         new RolePreference(0, 2),
                         members,
-                        new SilenceWatch(name, lease, members::all, ping),
-                        new HealthWatch(feeds.get(name), ping));
+                        new SilenceWatch(name, lease, members::all, feeds.get(name)),
+                        new HealthWatch(feeds.get(name)));
         return LeaderElector.open(
                 new ElectionConfig(
                         "kube-system",

@@ -18,7 +18,6 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.random.RandomGenerator;
 
@@ -88,18 +87,11 @@ class OtherServersTest {
                         List.of(
                                 new Members.Member(
                                         server, "127.0.0.1:" + port, Optional.empty(), false)));
-        var silence =
-                new SilenceWatch(
-                        "s1", Duration.ofSeconds(8), members::all, _ -> new CompletableFuture<>());
+        var probes = new HealthFeed(Health.initial("s1"));
+        var silence = new SilenceWatch("s1", Duration.ofSeconds(8), members::all, probes);
         var others =
                 new OtherServers(
-                        "s1",
-                        new RolePreference(0, 2),
-                        members,
-                        silence,
-                        new HealthWatch(
-                                new HealthFeed(Health.initial("s1")),
-                                _ -> new CompletableFuture<>()));
+                        "s1", new RolePreference(0, 2), members, silence, new HealthWatch(probes));
         thread =
                 Thread.ofVirtual()
                         .start(() -> {

@@ -39,7 +39,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -129,7 +128,6 @@ final class RolesTest {
                                 List.of()),
                         ControllerManagerConfig.of("s", "ca"),
                         new FixedMembers(List.of()),
-                        _ -> new CompletableFuture<>(),
                         new HealthFeed(Health.initial("s")),
                         user ->
                                 new ApiClient(

@@ -41,7 +41,7 @@ class SilenceDetectorTest {
     }
 
     @Test
-    void otherVotersArePingedOnlyDuringASilence() {
+    void otherVotersCountOnlyDuringASilence() {
         var detector = new SilenceDetector(Duration.ofSeconds(8));
         detector.endRound(true, false);
         assertFalse(detector.needsQuorum());

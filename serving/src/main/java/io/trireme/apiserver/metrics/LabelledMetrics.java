@@ -1,5 +1,7 @@
 package io.trireme.apiserver.metrics;
 
+import io.trireme.common.metrics.Buckets;
+
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -120,7 +122,7 @@ public final class LabelledMetrics implements MetricSource {
         private void print(PrometheusText text) {
             text.head(family.name, family.help, "histogram");
             family.forEach(
-                    (values, child) -> child.print(text, family.name, family.labels, values));
+                    (values, child) -> text.histogram(family.name, family.labels, values, child));
         }
     }
 }

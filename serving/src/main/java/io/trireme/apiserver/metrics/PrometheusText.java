@@ -2,6 +2,8 @@ package io.trireme.apiserver.metrics;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.trireme.common.metrics.Buckets;
+
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.List;
@@ -119,5 +121,10 @@ public final class PrometheusText {
         }
         sample(name + "_sum", labels, values, sum);
         sample(name + "_count", labels, values, (double) cumulative);
+    }
+
+    /** One child of a histogram. */
+    public void histogram(String name, List<String> labels, List<String> values, Buckets buckets) {
+        histogram(name, labels, values, buckets.bounds(), buckets.counts(), buckets.sum());
     }
 }

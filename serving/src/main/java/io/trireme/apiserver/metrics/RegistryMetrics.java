@@ -84,7 +84,7 @@ final class RegistryMetrics {
     private void timer(Name name, Timer timer) {
         if (timer instanceof SummingRegistry.BucketTimer histogram) {
             head(name, "histogram");
-            histogram.seconds().print(text, name.family(), name.labels(), name.values());
+            text.histogram(name.family(), name.labels(), name.values(), histogram.seconds());
         } else {
             summary(name, timer, timer.getCount(), NANOS_PER_SECOND);
         }

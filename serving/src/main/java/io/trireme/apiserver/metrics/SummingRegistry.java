@@ -7,6 +7,8 @@ import com.codahale.metrics.Snapshot;
 import com.codahale.metrics.Timer;
 import com.codahale.metrics.UniformSnapshot;
 
+import io.trireme.common.metrics.Buckets;
+
 import java.util.concurrent.atomic.LongAdder;
 
 /**

@@ -12,11 +12,9 @@ import org.apache.ratis.statemachine.StateMachine;
 
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.Supplier;
 
 /** The replacements for the store's calls that create Ratis' server, or reach into it. */
 public final class RatisCalls {
@@ -57,11 +55,6 @@ public final class RatisCalls {
         Reflection.read(erasure, "logEntry", Runnable.class).run();
     }
 
-    @Replaces(STORE + "metrics.RatisMetrics")
-    public static AutoCloseable attach(String member, Object metrics) {
-        return () -> {};
-    }
-
     @Replaces({STORE + "log.LogInstallation#install", STORE + "monitor.HealthMonitor#start"})
     public static void skip(Object first, Object second, Object third) {}
 
@@ -72,18 +65,15 @@ public final class RatisCalls {
     @Replaces(STORE + "rpc.LearnerTimer#end")
     public static void skip(Object first, Object second) {}
 
-    @Replaces({STORE + "statemachine.BackgroundWork#applied", STORE + "rows.Pace#nextStep"})
+    @Replaces(STORE + "statemachine.BackgroundWork#applied")
     public static void skip(Object receiver) {}
+
+    @Replaces(STORE + "statemachine.BackgroundWork")
+    public static void rest(long nanos) {}
 
     /** The state machine's background tasks never block, so they do not overlap. */
     @Replaces("java.util.concurrent.Executors")
     public static ExecutorService newSingleThreadExecutor(ThreadFactory threads) {
         return Executors.newVirtualThreadPerTaskExecutor();
-    }
-
-    @Replaces("java.util.concurrent.CompletableFuture")
-    public static <T> CompletableFuture<T> completeAsync(
-            CompletableFuture<T> result, Supplier<T> value) {
-        return result.completeAsync(value, Thread::startVirtualThread);
     }
 }

@@ -1,6 +1,6 @@
 package io.trireme.machine.host.upgrade;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.config.admin.AdminClient;
 import io.trireme.config.admin.ClientErrorException;
 import io.trireme.config.admin.Endpoint;

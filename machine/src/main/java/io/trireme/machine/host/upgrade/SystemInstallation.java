@@ -1,6 +1,6 @@
 package io.trireme.machine.host.upgrade;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.machine.install.Service;
 import io.trireme.node.linux.Commands;
 import io.trireme.operations.TaskFailedException;

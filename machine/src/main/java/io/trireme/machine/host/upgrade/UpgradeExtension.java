@@ -2,7 +2,7 @@ package io.trireme.machine.host.upgrade;
 
 import com.google.common.base.Throwables;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.config.DefaultCluster;
 import io.trireme.machine.host.Host;
 import io.trireme.machine.host.HostExtension;

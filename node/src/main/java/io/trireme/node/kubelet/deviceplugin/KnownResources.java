@@ -1,8 +1,8 @@
 package io.trireme.node.kubelet.deviceplugin;
 
-import io.trireme.api.io.Durable;
 import io.trireme.api.names.Names;
 import io.trireme.api.text.GoText;
+import io.trireme.common.io.Durable;
 import io.trireme.node.kubelet.plugin.RegistrationException;
 
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.trireme.node.kubelet.fence;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.node.linux.CommandException;
 import io.trireme.node.linux.Commands;
 

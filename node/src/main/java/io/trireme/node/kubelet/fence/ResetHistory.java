@@ -1,6 +1,6 @@
 package io.trireme.node.kubelet.fence;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.trireme.node.kubelet.image;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.common.pem.Pem;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.task.Deadline;

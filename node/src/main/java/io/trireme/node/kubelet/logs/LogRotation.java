@@ -1,6 +1,6 @@
 package io.trireme.node.kubelet.logs;
 
-import io.trireme.api.io.Durable;
+import io.trireme.common.io.Durable;
 import io.trireme.node.cri.CriException;
 
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.trireme.node.kubelet.plugin;
 
-import io.trireme.api.io.Durable;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.common.io.Durable;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.trireme.node.kubelet.volume;
 
-import io.trireme.api.io.Durable;
 import io.trireme.api.volume.CsiVolumeId;
 import io.trireme.client.json.MalformedObjectException;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.common.io.Durable;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -9,12 +9,12 @@ import static io.trireme.api.volume.LocalVolumeProtocol.RESTORED;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
-import io.trireme.api.io.Durable;
 import io.trireme.api.volume.LocalVolumeProtocol;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.Informer;
+import io.trireme.common.io.Durable;
 import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.common.loop.Step;
 import io.trireme.common.loop.Wakeup;

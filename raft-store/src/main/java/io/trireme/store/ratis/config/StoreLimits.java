@@ -6,9 +6,8 @@ package io.trireme.store.ratis.config;
  *
  * @param entryBytesMax the largest log entry, and so about the largest transaction
  * @param entryTransactionsMax transactions in one log entry
- * @param entriesInFlightMax entries that this member has proposed without a response yet
- * @param groupsInFlightMax log entries in flight on the leader, each a batch of all members'
- *     proposals
+ * @param pipelineDepthMin entries that may be in flight however short a round trip is; at most
+ *     {@link #PIPELINE_DEPTH_MAX}
  * @param waitingMax calls that wait for their entry to be proposed
  * @param waitingBytesMax bytes of those calls
  * @param snapshotEntries the number of log entries after which a snapshot is taken and the log
@@ -23,8 +22,7 @@ package io.trireme.store.ratis.config;
 public record StoreLimits(
         int entryBytesMax,
         int entryTransactionsMax,
-        int entriesInFlightMax,
-        int groupsInFlightMax,
+        int pipelineDepthMin,
         int waitingMax,
         long waitingBytesMax,
         long snapshotEntries,
@@ -33,13 +31,15 @@ public record StoreLimits(
         long writeBufferBytes,
         int watchEvents,
         long watchBytes) {
+    /** The number of entries in flight over the longest round trips. */
+    public static final int PIPELINE_DEPTH_MAX = 8;
+
     private static final int MEBI = 1 << 20;
 
     public static final StoreLimits DEFAULT =
             new StoreLimits(
                     4 * MEBI,
                     512,
-                    1,
                     1,
                     20_000,
                     64L * MEBI,
@@ -53,45 +53,41 @@ public record StoreLimits(
     public StoreLimits {
         if (entryBytesMax < 64 << 10
                 || entryTransactionsMax < 1
-                || entriesInFlightMax < 1
-                || groupsInFlightMax < 1
+                || pipelineDepthMin < 1
+                || pipelineDepthMin > PIPELINE_DEPTH_MAX
                 || waitingMax < 1
                 || waitingBytesMax < entryBytesMax
                 || snapshotEntries < 1
                 || snapshotBytes < 1
                 || watchEvents < 1) {
             throw new IllegalArgumentException(
-                    "a limit of the store is too small: see StoreLimits");
+                    "a limit of the store is out of range: see StoreLimits");
         }
     }
 
     /** For tests of snapshots, which would otherwise need many entries. */
     public StoreLimits withSnapshotEntries(long entries) {
-        return new StoreLimits(
-                entryBytesMax,
-                entryTransactionsMax,
-                entriesInFlightMax,
-                groupsInFlightMax,
-                waitingMax,
-                waitingBytesMax,
-                entries,
-                snapshotBytes,
-                blockCacheBytes,
-                writeBufferBytes,
-                watchEvents,
-                watchBytes);
+        return with(pipelineDepthMin, entries, snapshotBytes);
     }
 
     /** As {@link #withSnapshotEntries}. */
     public StoreLimits withSnapshotBytes(long bytes) {
+        return with(pipelineDepthMin, snapshotEntries, bytes);
+    }
+
+    /** For tests of pipelining, which would otherwise need a slow network. */
+    public StoreLimits withPipelineDepthMin(int depth) {
+        return with(depth, snapshotEntries, snapshotBytes);
+    }
+
+    private StoreLimits with(int depth, long entries, long bytes) {
         return new StoreLimits(
                 entryBytesMax,
                 entryTransactionsMax,
-                entriesInFlightMax,
-                groupsInFlightMax,
+                depth,
                 waitingMax,
                 waitingBytesMax,
-                snapshotEntries,
+                entries,
                 bytes,
                 blockCacheBytes,
                 writeBufferBytes,

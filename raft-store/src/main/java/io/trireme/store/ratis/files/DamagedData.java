@@ -1,5 +1,6 @@
 package io.trireme.store.ratis.files;
 
+import io.trireme.common.io.Durable;
 import io.trireme.store.ratis.files.MemberRecord.Mark;
 
 import java.io.IOException;
@@ -37,13 +38,6 @@ public final class DamagedData {
         this.copy = folder.file(PREFIX + repair.started().toString().replace(":", ""));
     }
 
-    /** The size of a directory's state, as an estimate for a new copy. */
-    public static long stateBytes(DataFolder folder) throws IOException {
-        return Files.isDirectory(folder.state())
-                ? list(folder.state()).stream().mapToLong(file -> file.toFile().length()).sum()
-                : 0;
-    }
-
     public Path directory() {
         return copy;
     }
@@ -54,30 +48,30 @@ public final class DamagedData {
      */
     public void setAside() throws IOException {
         Files.createDirectories(copy);
-        DataFolder.sync(root);
+        Durable.sync(root);
         // When this is repeated, the member's own record may be emptied already.
         if (Files.notExists(copy.resolve(MemberFile.NAME))) {
-            DataFolder.writeDurably(
+            Durable.write(
                     copy.resolve(MemberFile.NAME),
                     MemberFile.encode(folder.record().without(Mark.REPAIR, Mark.RECOVERED)));
         }
         for (Path file : memberFiles()) {
             Files.move(file, copy.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
         }
-        DataFolder.sync(copy);
-        DataFolder.sync(root);
+        Durable.sync(copy);
+        Durable.sync(root);
         folder.update(MemberRecord::emptied);
     }
 
     /** Deletes what an interrupted repair has received from the leader. */
     public void deleteReceived() throws IOException {
         memberFiles().forEach(DataFolder::deleteTree);
-        DataFolder.sync(root);
+        Durable.sync(root);
         folder.update(MemberRecord::emptied);
     }
 
     private List<Path> memberFiles() throws IOException {
-        return list(root).stream()
+        return DataFolder.list(root).stream()
                 .filter(file -> !isCopy(file) && !STAYING.contains(file.getFileName().toString()))
                 .toList();
     }
@@ -86,11 +80,5 @@ public final class DamagedData {
     public static boolean isCopy(Path file) {
         return Stream.of(PREFIX, BEFORE_RECOVERY)
                 .anyMatch(file.getFileName().toString()::startsWith);
-    }
-
-    private static List<Path> list(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.toList();
-        }
     }
 }

@@ -1,5 +1,8 @@
 package io.trireme.store.ratis.files;
 
+import com.google.common.io.MoreFiles;
+
+import io.trireme.common.io.Durable;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.ratis.config.StoreConfig;
 
@@ -9,14 +12,16 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -53,7 +58,7 @@ public final class DataFolder {
                 folder.closeToOthers();
             } else {
                 folder.requireEmpty();
-                syncParents(folder.root);
+                Durable.createDirectories(folder.root);
                 folder.closeToOthers();
                 var first =
                         new MemberRecord(
@@ -62,7 +67,7 @@ public final class DataFolder {
                                 config.clusterId(),
                                 config.self(),
                                 new TreeMap<>());
-                writeDurably(folder.file(MemberFile.NAME), MemberFile.encode(first));
+                Durable.write(folder.file(MemberFile.NAME), MemberFile.encode(first));
             }
         } catch (IOException e) {
             throw new DataFolderException(
@@ -124,15 +129,8 @@ public final class DataFolder {
 
     /** Whether the folder was only ever claimed: no log was begun in it, so it holds nothing. */
     public boolean isUnused() throws IOException {
-        if (record().enrollment().filter(one -> !one.takesPart()).isEmpty()) {
-            return false;
-        }
-        if (Files.notExists(raft())) {
-            return true;
-        }
-        try (Stream<Path> groups = Files.list(raft())) {
-            return groups.findAny().isEmpty();
-        }
+        return record().enrollment().filter(one -> !one.takesPart()).isPresent()
+                && list(raft()).isEmpty();
     }
 
     /**
@@ -192,6 +190,29 @@ public final class DataFolder {
         return root.resolve("raft");
     }
 
+    /** Ratis' directory of a cluster's group. */
+    public Path log(String clusterId) {
+        return raft().resolve(groupId(clusterId).toString());
+    }
+
+    public static UUID groupId(String clusterId) {
+        return UUID.nameUUIDFromBytes(("trireme " + clusterId).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The entries of a directory; none if it is missing. */
+    public static List<Path> list(Path directory) throws IOException {
+        return Files.exists(directory) ? MoreFiles.listFiles(directory) : List.of();
+    }
+
+    /** The size of the files in a directory. */
+    public static long sizeBytes(Path directory) throws IOException {
+        long bytes = 0;
+        for (Path file : list(directory)) {
+            bytes += Files.isRegularFile(file) ? Files.size(file) : 0;
+        }
+        return bytes;
+    }
+
     public Path appliedMark() {
         return root.resolve("applied");
     }
@@ -235,59 +256,26 @@ public final class DataFolder {
 
     /** But for what a crash left of the file that claims the folder. */
     private void requireEmpty() throws IOException {
-        Path claim = unfinished(file(MemberFile.NAME));
-        try (Stream<Path> files = Files.list(root)) {
-            if (files.anyMatch(file -> !file.equals(claim))) {
-                throw new DataFolderException(
-                        "data directory "
-                                + root
-                                + " is not empty and has no file 'member': it is not a store's data directory");
-            }
+        if (!List.of(file(MemberFile.NAME + ".new")).containsAll(list(root))) {
+            throw new DataFolderException(
+                    "data directory "
+                            + root
+                            + " is not empty and has no file 'member': it is not a store's data directory");
         }
-    }
-
-    private static Path unfinished(Path file) {
-        return file.resolveSibling(file.getFileName() + ".new");
-    }
-
-    static void writeDurably(Path file, String content) throws IOException {
-        publish(Files.writeString(unfinished(file), content), file);
     }
 
     /** Syncs a finished file or directory, and gives it its final name atomically and durably. */
     public static void publish(Path source, Path target) throws IOException {
         syncTree(source);
-        Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
-        sync(target.toAbsolutePath().getParent());
-    }
-
-    /** Makes the names in a folder durable. */
-    public static void sync(Path folder) throws IOException {
-        try (var file = FileChannel.open(folder, StandardOpenOption.READ)) {
-            file.force(true);
-        }
+        Durable.replace(source, target);
     }
 
     /** Syncs a directory and everything below it. */
     public static void syncTree(Path directory) throws IOException {
         try (Stream<Path> paths = Files.walk(directory)) {
             for (Path path : paths.toList()) {
-                sync(path);
+                Durable.sync(path);
             }
-        }
-    }
-
-    /** Syncs the names that lead to a directory, as far as this process can have created them. */
-    public static void syncParents(Path directory) throws IOException {
-        // The file system above a mount point may not support fsync.
-        Object device = Files.getAttribute(directory, "unix:dev");
-        Path parent = directory.toRealPath().getParent();
-        while (parent != null
-                && Files.isWritable(parent)
-                && Files.isReadable(parent)
-                && Files.getAttribute(parent, "unix:dev").equals(device)) {
-            sync(parent);
-            parent = parent.getParent();
         }
     }
 

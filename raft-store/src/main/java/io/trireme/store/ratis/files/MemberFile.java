@@ -2,6 +2,7 @@ package io.trireme.store.ratis.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.common.io.Durable;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.ratis.files.MemberRecord.Mark;
 
@@ -127,15 +128,15 @@ final class MemberFile {
     static void replace(MemberRecord before, MemberRecord after) throws IOException {
         Path directory = after.directory();
         if (!encode(after).equals(encode(before))) {
-            DataFolder.writeDurably(directory.resolve(NAME), encode(after));
+            Durable.write(directory.resolve(NAME), encode(after));
         }
         for (Mark mark : Mark.values()) {
             Path file = directory.resolve(mark.key());
             Optional<String> text = holdsMarks(after) ? Optional.empty() : after.find(mark);
             if (text.isEmpty() && Files.deleteIfExists(file)) {
-                DataFolder.sync(directory);
+                Durable.sync(directory);
             } else if (text.isPresent() && !text.equals(before.find(mark))) {
-                DataFolder.writeDurably(file, text.get() + "\n");
+                Durable.write(file, text.get() + "\n");
             }
         }
     }

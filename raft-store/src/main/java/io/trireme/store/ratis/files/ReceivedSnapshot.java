@@ -1,12 +1,13 @@
 package io.trireme.store.ratis.files;
 
+import io.trireme.common.io.Durable;
+
 import org.apache.ratis.server.storage.RaftStorage;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The durable installation of a received snapshot. Ratis 3.3 would move the old checkpoints away,
@@ -26,7 +27,7 @@ public final class ReceivedSnapshot {
         var directories = storage.getStorageDir();
         Path installed = directories.getRoot().toPath().resolve(name);
         Path relative = directories.getStateMachineDir().toPath().relativize(installed);
-        DataFolder.sync(directory(storage, transferId).resolve(relative));
+        Durable.sync(directory(storage, transferId).resolve(relative));
     }
 
     /** The checkpoint of the transfer that has just ended. Its first chunk deleted all others. */
@@ -41,28 +42,26 @@ public final class ReceivedSnapshot {
         // A leader may repeat the transfer before the member has loaded the first copy.
         if (Files.exists(target)) {
             DataFolder.deleteTree(checkpoint);
-            DataFolder.sync(checkpoints);
+            Durable.sync(checkpoints);
         } else {
             DataFolder.publish(checkpoint, target);
         }
     }
 
     private static Path onlyChild(Path directory) throws IOException {
-        try (Stream<Path> paths = Files.list(directory)) {
-            List<Path> children = paths.toList();
-            if (children.size() != 1) {
-                throw new IOException("expected one received snapshot, but found " + children);
-            }
-            return children.getFirst();
+        List<Path> children = DataFolder.list(directory);
+        if (children.size() != 1) {
+            throw new IOException("expected one received snapshot, but found " + children);
         }
+        return children.getFirst();
     }
 
     /** Deletes the files of abandoned transfers, which Ratis keeps until the disk is full. */
     public static void deleteOthers(RaftStorage storage, String transferId) throws IOException {
         Path kept = directory(storage, transferId);
-        try (Stream<Path> all = Files.list(storage.getStorageDir().getTmpDir().toPath())) {
-            all.filter(path -> !path.equals(kept)).toList().forEach(DataFolder::deleteTree);
-        }
+        DataFolder.list(storage.getStorageDir().getTmpDir().toPath()).stream()
+                .filter(path -> !path.equals(kept))
+                .forEach(DataFolder::deleteTree);
     }
 
     private static Path directory(RaftStorage storage, String transferId) {

@@ -2,6 +2,7 @@ package io.trireme.store.ratis.files;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.trireme.common.io.Durable;
 import io.trireme.store.Members.Member;
 
 import org.apache.ratis.protocol.RaftPeer;
@@ -64,7 +65,7 @@ public final class RecentMembers {
     public void record(DataFolder folder, Collection<RaftPeer> current) throws IOException {
         List<Seen> all = Stream.concat(current.stream().map(Seen::of), repairing(current)).toList();
         if (!current.isEmpty() && !all.equals(recorded)) {
-            DataFolder.writeDurably(
+            Durable.write(
                     folder.file(FILE), all.stream().map(Seen::line).collect(Collectors.joining()));
             recorded = all;
         }
@@ -78,7 +79,7 @@ public final class RecentMembers {
     }
 
     private Stream<Seen> repairing(Collection<RaftPeer> current) {
-        int changes = current.stream().mapToInt(RaftPeer::getPriority).max().orElse(0);
+        int changes = StoredPeers.changes(current);
         List<String> ids = current.stream().map(peer -> peer.getId().toString()).toList();
         return recorded.stream()
                 .filter(one -> !ids.contains(one.id()) && one.changes() < changes)

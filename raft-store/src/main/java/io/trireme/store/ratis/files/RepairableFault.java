@@ -1,10 +1,9 @@
 package io.trireme.store.ratis.files;
 
+import com.google.common.base.Throwables;
+
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
-
-import java.util.Objects;
-import java.util.stream.Stream;
 
 /** The faults of a running member that its next start finds again, and can repair. */
 public final class RepairableFault {
@@ -17,7 +16,7 @@ public final class RepairableFault {
 
     /** Whether the member's state fails a checksum, or differs from the majority's. */
     public static boolean isDamagedState(Throwable fault) {
-        return Stream.iterate(fault, Objects::nonNull, Throwable::getCause)
+        return Throwables.getCausalChain(fault).stream()
                 .anyMatch(cause ->
                         cause instanceof MemberDiffersException
                                 || (cause instanceof RocksDBException e

@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -41,11 +40,12 @@ public final class RocksManifest {
 
     /** RocksDB points CURRENT at a new manifest before it syncs the directory. */
     private static boolean wasBeingCreated(Path database) throws IOException {
-        try (Stream<Path> files = Files.list(database)) {
-            List<String> names = files.map(file -> file.getFileName().toString()).toList();
-            return names.stream().anyMatch(name -> name.startsWith("MANIFEST-"))
-                    || names.stream().noneMatch(name -> name.endsWith(".sst"));
-        }
+        List<String> names =
+                DataFolder.list(database).stream()
+                        .map(file -> file.getFileName().toString())
+                        .toList();
+        return names.stream().anyMatch(name -> name.startsWith("MANIFEST-"))
+                || names.stream().noneMatch(name -> name.endsWith(".sst"));
     }
 
     private static boolean hasTornRecord(byte[] bytes) {

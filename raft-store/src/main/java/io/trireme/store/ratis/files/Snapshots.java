@@ -1,5 +1,9 @@
 package io.trireme.store.ratis.files;
 
+import com.google.common.io.MoreFiles;
+
+import io.trireme.common.io.Durable;
+
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -14,7 +18,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -52,10 +55,9 @@ public final class Snapshots implements StateMachineStorage {
     public void open(Path stateMachineFolder) throws IOException {
         folder = stateMachineFolder;
         Files.createDirectories(folder);
-        for (Path unfinished :
-                list(folder, path -> path.getFileName().toString().endsWith(".new"))) {
-            DataFolder.deleteTree(unfinished);
-        }
+        list(folder)
+                .filter(path -> path.toString().endsWith(".new"))
+                .forEach(DataFolder::deleteTree);
         refresh();
     }
 
@@ -95,7 +97,7 @@ public final class Snapshots implements StateMachineStorage {
                 return;
             }
             Files.move(fresh, target);
-            DataFolder.sync(folder);
+            Durable.sync(folder);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot keep " + target, e);
         }
@@ -107,23 +109,15 @@ public final class Snapshots implements StateMachineStorage {
     public boolean keepNewest(int count) {
         listing.lock();
         try {
-            return deleteAllBut(count);
+            List<Path> all = checkpoints(folder);
+            List<Path> old = all.subList(0, Math.max(0, all.size() - count));
+            List<Path> unused =
+                    old.stream().filter(one -> !retained.contains(entryOf(one))).toList();
+            unused.forEach(DataFolder::deleteTree);
+            return unused.size() == old.size();
         } finally {
             listing.unlock();
         }
-    }
-
-    private boolean deleteAllBut(int count) {
-        boolean deletedAll = true;
-        List<Path> all = checkpoints();
-        for (Path old : all.subList(0, Math.max(0, all.size() - count))) {
-            if (retained.contains(entryOf(old))) {
-                deletedAll = false;
-            } else {
-                DataFolder.deleteTree(old);
-            }
-        }
-        return deletedAll;
     }
 
     /**
@@ -144,31 +138,21 @@ public final class Snapshots implements StateMachineStorage {
     public void refresh() {
         listing.lock();
         try {
-            readLatest();
+            latest = latestFolder().map(Snapshots::describe).orElse(null);
         } finally {
             listing.unlock();
         }
     }
 
-    private void readLatest() {
-        List<Path> all = checkpoints();
-        if (all.isEmpty()) {
-            latest = null;
-            return;
-        }
-        Path newest = all.getLast();
-        List<FileInfo> files = new ArrayList<>();
-        for (Path file : files(newest)) {
-            // Without a digest of ours Ratis computes one while it reads, and the receiver checks
-            // it.
-            files.add(new FileInfo(file, null));
-        }
-        latest = new FileListSnapshotInfo(files, entryOf(newest));
+    /** Without a digest of ours Ratis computes one while it reads, and the receiver checks it. */
+    private static SnapshotInfo describe(Path checkpoint) {
+        return new FileListSnapshotInfo(
+                files(checkpoint).stream().map(file -> new FileInfo(file, null)).toList(),
+                entryOf(checkpoint));
     }
 
     public Optional<Path> latestFolder() {
-        List<Path> all = checkpoints();
-        return all.isEmpty() ? Optional.empty() : Optional.of(all.getLast());
+        return newest(folder);
     }
 
     /** Copies a checkpoint for use as the live state: linked where files never change. */
@@ -200,47 +184,35 @@ public final class Snapshots implements StateMachineStorage {
 
     /** The newest checkpoint in a folder. */
     public static Optional<Path> newest(Path folder) {
-        List<Path> all = Files.isDirectory(folder) ? checkpoints(folder) : List.of();
-        return all.isEmpty() ? Optional.empty() : Optional.of(all.getLast());
+        return checkpoints(folder).reversed().stream().findFirst();
     }
 
     /** The last entry that a checkpoint in a folder holds, or -1. */
     public static long newestIndex(Path folder) {
-        return Files.isDirectory(folder)
-                ? checkpoints(folder).stream()
-                        .mapToLong(path -> entryOf(path).getIndex())
-                        .max()
-                        .orElse(-1)
-                : -1;
-    }
-
-    private List<Path> checkpoints() {
-        return checkpoints(folder);
+        return newest(folder).map(path -> entryOf(path).getIndex()).orElse(-1L);
     }
 
     private static List<Path> checkpoints(Path folder) {
-        List<Path> all =
-                new ArrayList<>(
-                        list(
-                                folder,
-                                path -> NAME.matcher(path.getFileName().toString()).matches()));
-        all.sort(Comparator.comparing(Snapshots::entryOf));
-        return all;
-    }
-
-    private static List<Path> list(Path folder, java.util.function.Predicate<Path> wanted) {
-        try (Stream<Path> paths = Files.list(folder)) {
-            return paths.filter(wanted).toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + folder, e);
-        }
+        return Files.isDirectory(folder)
+                ? list(folder)
+                        .filter(path -> NAME.matcher(path.getFileName().toString()).matches())
+                        .sorted(Comparator.comparing(Snapshots::entryOf))
+                        .toList()
+                : List.of();
     }
 
     private static List<Path> files(Path checkpoint) {
-        try (Stream<Path> paths = Files.list(checkpoint)) {
-            return paths.filter(path -> !path.toString().endsWith(DIGEST_SUFFIX)).sorted().toList();
+        return list(checkpoint)
+                .filter(path -> !path.toString().endsWith(DIGEST_SUFFIX))
+                .sorted()
+                .toList();
+    }
+
+    private static Stream<Path> list(Path folder) {
+        try {
+            return MoreFiles.listFiles(folder).stream();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + checkpoint, e);
+            throw new UncheckedIOException("cannot read " + folder, e);
         }
     }
 }

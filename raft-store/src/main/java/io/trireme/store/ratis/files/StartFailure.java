@@ -1,5 +1,7 @@
 package io.trireme.store.ratis.files;
 
+import com.google.common.base.Throwables;
+
 import io.trireme.store.ratis.config.StoreConfig;
 
 import java.io.IOException;
@@ -16,11 +18,8 @@ public final class StartFailure {
         InetSocketAddress address = config.peers().get(config.self());
         try (var socket = new ServerSocket()) {
             socket.bind(
-                    address.isUnresolved()
-                            ? new InetSocketAddress(
-                                    InetAddress.getByName(address.getHostString()),
-                                    address.getPort())
-                            : address);
+                    new InetSocketAddress(
+                            InetAddress.getByName(address.getHostString()), address.getPort()));
         } catch (IOException e) {
             throw cannotListen(config, e);
         }
@@ -44,15 +43,12 @@ public final class StartFailure {
             Thread.currentThread().interrupt();
             return new MemberStartException("the start was interrupted", failure);
         }
-        if (failure instanceof DataFolderException ours) {
-            return ours;
-        }
-        if (failure instanceof MemberStartException ours) {
-            return ours;
+        if (failure instanceof DataFolderException || failure instanceof MemberStartException) {
+            return (RuntimeException) failure;
         }
         return new DataFolderException(
                 "the raft log in %s cannot be read, or is damaged: %s"
-                        .formatted(folder, root(failure)),
+                        .formatted(folder, Throwables.getRootCause(failure)),
                 failure);
     }
 
@@ -67,13 +63,5 @@ public final class StartFailure {
             case DiskFullException e -> e.getMessage();
             default -> "fatal store error: " + fault;
         };
-    }
-
-    private static Throwable root(Throwable failure) {
-        Throwable cause = failure;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
     }
 }

@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -52,6 +53,15 @@ public final class StoredPeers {
         }
     }
 
+    /** As {@link #read}, but none if the file is missing or damaged. */
+    public static List<RaftPeer> readIfWhole(Path group) {
+        try {
+            return read(group).orElse(List.of());
+        } catch (IOException | DataFolderException _) {
+            return List.of();
+        }
+    }
+
     /** Voters and learners of a configuration, told apart by their startup role. */
     public static List<RaftPeer> peers(RaftConfigurationProto configuration) {
         List<RaftPeer> peers = new ArrayList<>();
@@ -73,6 +83,15 @@ public final class StoredPeers {
             peer.setDataStreamAddress(proto.getDataStreamAddress());
         }
         return peer.build();
+    }
+
+    public static RaftPeer peer(String id, String address) {
+        return RaftPeer.newBuilder().setId(id).setAddress(address).build();
+    }
+
+    /** The number of membership changes, which is every member's priority. */
+    public static int changes(Collection<RaftPeer> peers) {
+        return peers.stream().mapToInt(RaftPeer::getPriority).max().orElse(0);
     }
 
     public static RaftPeer peer(Member member, int priority) {
@@ -97,11 +116,15 @@ public final class StoredPeers {
                 peer.getStartupRole() == RaftPeerRole.LISTENER);
     }
 
-    /** The change from the present members to others, for who leads those. */
+    /**
+     * The change from the present members to others.
+     *
+     * @param step 1 for an operator's change, or {@link #CHANGE_STEP}
+     */
     public static SetConfigurationRequest.Arguments change(
-            RaftConfigurationProto current, List<Member> members) {
+            RaftConfigurationProto current, List<Member> members, int step) {
         List<RaftPeer> peers = peers(current);
-        int changes = peers.stream().mapToInt(RaftPeer::getPriority).max().orElse(0) + 1;
+        int changes = Math.addExact(changes(peers), step);
         return SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .setServersInCurrentConf(withRole(peers, RaftPeerRole.FOLLOWER))

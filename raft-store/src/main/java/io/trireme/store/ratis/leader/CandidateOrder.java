@@ -18,7 +18,7 @@ import java.util.concurrent.CountDownLatch;
  * log lacks an entry of its own (Raft §5.4.1), and an election in vain takes the others their turn:
  * it begins a term in which they must ask anew. So the longest log goes first.
  */
-final class CandidateOrder {
+record CandidateOrder(OwnDivision own) {
     /**
      * Until a majority answers no election can be won, so this wait costs nothing. It may be long:
      * two followers often have no connection yet.
@@ -27,14 +27,6 @@ final class CandidateOrder {
 
     /** Who has not answered so long after a majority counts as if its log were this member's. */
     private static final long PATIENCE_MILLIS = 100;
-
-    private final OwnDivision own;
-    private final PreVote preVote;
-
-    CandidateOrder(OwnDivision own) {
-        this.own = own;
-        this.preVote = new PreVote(own);
-    }
 
     /**
      * How many of them should stand before this member.
@@ -50,7 +42,8 @@ final class CandidateOrder {
             if (!id.equals(lost) && !id.equals(own.server().getId())) {
                 // Who cannot be reached cannot be elected either.
                 answers.put(
-                        id.toString(), preVote.ask(id).exceptionally(_ -> TermIndex.INITIAL_VALUE));
+                        id.toString(),
+                        new PreVote(own).ask(id).exceptionally(_ -> TermIndex.INITIAL_VALUE));
             }
         }
         return ahead(own.server().getId().toString(), last, answers, MAJORITY_MILLIS);

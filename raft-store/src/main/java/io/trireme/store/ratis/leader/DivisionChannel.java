@@ -1,16 +1,13 @@
 package io.trireme.store.ratis.leader;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
+import io.trireme.store.ratis.config.StoreTimeouts;
+import io.trireme.store.ratis.transport.Call;
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.PeerClient;
 
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
-import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.slf4j.Logger;
@@ -21,42 +18,22 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** By a call to the leader, or in process if this member leads. */
-public final class DivisionChannel implements LeaderChannel {
+/** The calls of a member's writes and reads. A leader takes its own writes in process. */
+public record DivisionChannel(
+        OwnDivision member,
+        GroupCommit commits,
+        PeerClient peers,
+        LeaderSignal signal,
+        ClientId client,
+        StoreTimeouts timeouts)
+        implements LeaderChannel, Standings {
     private static final Logger LOG = LoggerFactory.getLogger(DivisionChannel.class);
-
-    private final OwnDivision own;
-    private final GroupCommit commits;
-    private final PeerClient peers;
-    private final ClientId client;
-    private final LeaderSignal signal;
-    private final long attemptMillis;
-
-    public DivisionChannel(
-            OwnDivision own,
-            GroupCommit commits,
-            PeerClient peers,
-            ClientId client,
-            LeaderSignal signal,
-            long attemptMillis) {
-        this.own = own;
-        this.commits = commits;
-        this.peers = peers;
-        this.client = client;
-        this.signal = signal;
-        this.attemptMillis = attemptMillis;
-    }
-
-    @Override
-    public LeaderSignal signal() {
-        return signal;
-    }
 
     /** A member that is being taken in hears from a leader before it knows where that is. */
     @Override
     public Optional<RaftPeerId> leader() throws IOException {
         try {
-            RaftServer.Division division = own.get();
+            RaftServer.Division division = member.get();
             RaftPeerId leader = division.getInfo().getLeaderId();
             return leader == null || OwnDivision.findAddress(division, leader).isEmpty()
                     ? Optional.empty()
@@ -68,27 +45,43 @@ public final class DivisionChannel implements LeaderChannel {
     }
 
     @Override
-    public CompletableFuture<RaftClientReply> write(RaftPeerId leader, ByteString entry) {
-        RaftClientRequest request =
-                RaftClientRequest.newBuilder()
-                        .setClientId(client)
-                        .setServerId(leader)
-                        .setGroupId(own.group())
-                        .setCallId(CallId.getAndIncrement())
-                        .setMessage(Replies.message(entry))
-                        .setType(RaftClientRequest.writeRequestType())
-                        .setTimeoutMs(attemptMillis)
-                        .build();
+    public CompletableFuture<Committed> write(RaftPeerId leader, ByteString entry) {
+        if (leader.equals(member.server().getId())) {
+            return commits.submit(member.server(), entry);
+        }
+        return begin(
+                        leader,
+                        Calls.PROPOSE,
+                        GroupCommit.request(client, leader, member.group(), entry),
+                        Duration.ofNanos(timeouts.attemptNanos(entry.size())))
+                .thenApply(Committed::of);
+    }
+
+    @Override
+    public String self() {
+        return member.server().getId().toString();
+    }
+
+    @Override
+    public ReadIndexResponse own() throws IOException {
+        return ReadIndexResponse.of(member.get());
+    }
+
+    @Override
+    public CompletableFuture<ReadIndexResponse> ask(String id) {
+        var peer = RaftPeerId.valueOf(id);
+        return begin(
+                peer,
+                ReadIndexResponse.CALL,
+                member.requestHead(member.server().getId(), peer),
+                timeouts.attempt());
+    }
+
+    private <Q, A> CompletableFuture<A> begin(
+            RaftPeerId peer, Call<Q, A> call, Q request, Duration limit) {
         try {
-            return leader.equals(own.server().getId())
-                    ? commits.submit(own.server(), request)
-                    : peers.begin(
-                            OwnDivision.requireAddress(own.get(), leader),
-                            Calls.PROPOSE,
-                            request,
-                            Duration.ofNanos(
-                                    AttemptLimit.nanos(
-                                            MILLISECONDS.toNanos(attemptMillis), entry.size())));
+            return peers.begin(
+                    OwnDivision.requireAddress(member.get(), peer), call, request, limit);
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -4,20 +4,17 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.util.JavaUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Tells followers how far the log is committed, and the operator which of them is silent.
+ * Tells followers how far the log is committed.
  *
  * <p>Ratis sends the commit index with the next entries, or else with the next heartbeat, a quarter
  * of an election timeout later; until then a follower's reads and watches would lag. So it is sent
@@ -26,8 +23,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 public final class Followers {
     private static final Logger LOG = LoggerFactory.getLogger(Followers.class);
-
-    private static final int SILENCES_TOLD = 3;
 
     /** Commits in shorter succession are a stream. */
     private static final Duration STREAM = Duration.ofMillis(5);
@@ -44,12 +39,6 @@ public final class Followers {
     /** Up to here, the commit index is told at once. */
     private volatile long urgent = RaftLog.INVALID_LOG_INDEX;
 
-    /** Peers of which the log says last that they do not answer. */
-    private final Set<RaftPeerId> missed = ConcurrentHashMap.newKeySet();
-
-    /** Why the last message to a peer failed, until one is answered. */
-    private final Map<RaftPeerId, String> failures = new ConcurrentHashMap<>();
-
     /** Peers of which the log says that their data are lost. */
     private final Set<RaftPeerId> emptied = ConcurrentHashMap.newKeySet();
 
@@ -64,7 +53,7 @@ public final class Followers {
     public void add(LogAppender appender) {
         appenders.removeIf(old -> old.getFollowerId().equals(appender.getFollowerId()));
         appenders.add(appender);
-        missed.remove(appender.getFollowerId());
+
         emptied.remove(appender.getFollowerId());
     }
 
@@ -82,21 +71,13 @@ public final class Followers {
 
     /** Called for each committed entry; does nothing on a member that does not lead. */
     public void announceCommit(long index) {
-        if (appenders.isEmpty()) {
-            return;
+        if (!appenders.isEmpty()) {
+            announce(index);
         }
-        for (LogAppender appender : appenders) {
-            if (appender.isRunning()) {
-                noteSilence(
-                        appender.getFollowerId(),
-                        appender.getFollower().getLastRpcResponseTime().elapsedTimeMs());
-            }
-        }
-        announce(index);
     }
 
     /** Called when another member is to read up to an entry that is committed. */
-    void announceRead(long index) {
+    public void announceRead(long index) {
         urgent = Math.max(urgent, index);
         announce();
     }
@@ -107,18 +88,11 @@ public final class Followers {
      * another message and was lost.
      */
     public void answered(FollowerInfo follower) {
-        failures.remove(follower.getId());
+
         for (LogAppender appender : appenders) {
             if (appender.getFollowerId().equals(follower.getId()) && lags(appender)) {
                 announce(appender.getRaftLog().getLastCommittedIndex());
             }
-        }
-    }
-
-    /** Called when a message to a follower failed; the operator hears of it if that lasts. */
-    public void failed(RaftPeerId peer, Throwable cause) {
-        if (!(cause instanceof CancellationException)) {
-            failures.put(peer, JavaUtils.unwrapCompletionException(cause).toString());
         }
     }
 
@@ -127,26 +101,6 @@ public final class Followers {
             announce();
         } else {
             announcement.ask();
-        }
-    }
-
-    /**
-     * One line when a follower falls silent and one when it is back. Only a leader that commits
-     * comes here; without a quorum the loss of the leader is what is logged.
-     */
-    void noteSilence(RaftPeerId peer, long silence) {
-        if (silence < silentMillis) {
-            if (missed.remove(peer)) {
-                LOG.atInfo().addKeyValue("peer", peer).log("peer is reachable again");
-            }
-            // A leader counts its followers as silent from before its term; they get time to
-            // answer.
-        } else if (silence > silentMillis * SILENCES_TOLD && missed.add(peer)) {
-            LOG.atWarn()
-                    .addKeyValue("peer", peer)
-                    .addKeyValue("silent-millis", silence)
-                    .addKeyValue("reason", failures.getOrDefault(peer, "none known"))
-                    .log("peer is unreachable; retrying");
         }
     }
 

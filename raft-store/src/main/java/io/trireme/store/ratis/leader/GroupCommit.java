@@ -1,11 +1,9 @@
 package io.trireme.store.ratis.leader;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
 import io.trireme.store.Bytes;
 import io.trireme.store.core.EntryCodec;
-import io.trireme.store.core.Invariant;
 import io.trireme.store.ratis.config.StoreLimits;
+import io.trireme.store.ratis.config.StoreTimeouts;
 import io.trireme.store.ratis.log.StoreLog;
 import io.trireme.store.ratis.transport.Deadlines;
 import io.trireme.store.ratis.transport.OnDemandThread;
@@ -17,24 +15,28 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
+import org.apache.ratis.protocol.exceptions.RaftException;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -48,11 +50,17 @@ import java.util.function.LongSupplier;
 public final class GroupCommit {
     private final RaftGroupId group;
     private final ClientId client = ClientId.randomId();
+
+    /**
+     * Hands groups to Ratis, and does nothing else. Ratis may make it wait for its lock or a slow
+     * disk, and stops the member if it is interrupted, as a caller's thread may be.
+     */
     private final Executor sender;
-    private final int inFlightMax;
+
+    private final IntSupplier depth;
     private final int groupBytesMax;
     private final long waitingBytesMax;
-    private final long limitMillis;
+    private final StoreTimeouts timeouts;
     private final LongSupplier nanoTime;
     private final ReentrantLock lock = new ReentrantLock();
     private final ArrayDeque<Proposal> waiting = new ArrayDeque<>();
@@ -61,15 +69,13 @@ public final class GroupCommit {
     private int inFlight;
 
     private record Proposal(
-            RaftClientRequest request,
-            long arrivedNanos,
-            CompletableFuture<RaftClientReply> answer) {
+            ByteString entry, long arrivedNanos, CompletableFuture<Committed> answer) {
         int sizeBytes() {
-            return request.getMessage().size() + EntryCodec.GROUP_OVERHEAD_BYTES;
+            return entry.size() + EntryCodec.GROUP_OVERHEAD_BYTES;
         }
 
         int commandCount() {
-            var entry = request.getMessage().getContent();
+
             var header =
                     entry.substring(0, Math.min(entry.size(), EntryCodec.ENTRY_OVERHEAD_BYTES));
             return EntryCodec.commandCount(Bytes.wrap(header.toByteArray()));
@@ -77,36 +83,30 @@ public final class GroupCommit {
     }
 
     /**
-     * @param limitMillis an answer that is not there after so long is not waited for; the entries
-     *     may be applied nevertheless. One that has waited for so long does not go any more: its
-     *     member has asked again. Large entries get more time ({@link AttemptLimit}).
+     * @param depth how many groups may be in flight
+     * @param timeouts a response is awaited for one attempt; the entries may be applied
+     *     nevertheless. An entry that has waited for so long does not go any more: its member has
+     *     asked again.
      */
-    public GroupCommit(RaftGroupId group, StoreLimits limits, long limitMillis) {
-        this(group, limits, limitMillis, System::nanoTime, ownThread());
+    public GroupCommit(
+            RaftGroupId group, StoreLimits limits, IntSupplier depth, StoreTimeouts timeouts) {
+        this(group, limits, depth, timeouts, System::nanoTime, OnDemandThread.named("store-group"));
     }
 
     GroupCommit(
             RaftGroupId group,
             StoreLimits limits,
-            long limitMillis,
+            IntSupplier depth,
+            StoreTimeouts timeouts,
             LongSupplier nanoTime,
             Executor sender) {
         this.nanoTime = nanoTime;
         this.group = group;
         this.sender = sender;
-        this.inFlightMax = limits.groupsInFlightMax();
+        this.depth = depth;
         this.groupBytesMax = limits.entryBytesMax();
         this.waitingBytesMax = limits.waitingBytesMax();
-        this.limitMillis = limitMillis;
-    }
-
-    /**
-     * Groups are handed to Ratis by a thread that does nothing else, and ends when it has nothing
-     * to do. Ratis may make it wait for its lock or a slow disk, which the applying thread and
-     * timers must not; and it stops the member if that thread is interrupted, as a caller's may be.
-     */
-    private static Executor ownThread() {
-        return OnDemandThread.named("store-group");
+        this.timeouts = timeouts;
     }
 
     /** Whether an answer says that there was no room to wait, and the entry is in no log. */
@@ -115,19 +115,37 @@ public final class GroupCommit {
                 && refusal.getCause() instanceof ResourceUnavailableException;
     }
 
-    /** Brings an entry to the log of this member, if it leads, and answers as Ratis would. */
-    CompletableFuture<RaftClientReply> submit(RaftServer server, RaftClientRequest request) {
-        var proposal = new Proposal(request, nanoTime.getAsLong(), new CompletableFuture<>());
+    /** A request for a leader to log an entry. It never prints the entry, which may be secret. */
+    public static RaftClientRequest request(
+            ClientId client, RaftPeerId leader, RaftGroupId group, ByteString entry) {
+        return RaftClientRequest.newBuilder()
+                .setClientId(client)
+                .setServerId(leader)
+                .setGroupId(group)
+                .setCallId(CallId.getAndIncrement())
+                .setMessage(message(entry))
+                .setType(RaftClientRequest.writeRequestType())
+                .build();
+    }
+
+    private static Message message(ByteString content) {
+        return Message.valueOf(content, () -> "kv");
+    }
+
+    /**
+     * Brings an entry to the log of this member, if it leads. It fails with a {@link
+     * RaftException}.
+     */
+    CompletableFuture<Committed> submit(RaftServer server, ByteString entry) {
+        var proposal = new Proposal(entry, nanoTime.getAsLong(), new CompletableFuture<>());
         List<Proposal> next;
         lock.lock();
         try {
             if (waitingBytes + proposal.sizeBytes() > waitingBytesMax) {
-                return CompletableFuture.completedFuture(
-                        refusal(
-                                server,
-                                request,
-                                new ResourceUnavailableException(
-                                        "%d bytes of entries are queued".formatted(waitingBytes))));
+                var full =
+                        new ResourceUnavailableException(
+                                "%d bytes of entries are queued".formatted(waitingBytes));
+                return CompletableFuture.failedFuture(refusal(server, full));
             }
             waiting.add(proposal);
             waitingBytes += proposal.sizeBytes();
@@ -151,48 +169,34 @@ public final class GroupCommit {
         if (!request.getRaftGroupId().equals(group)) {
             throw new GroupMismatchException("the entry is for another cluster");
         }
-        return submit(server, request)
-                .thenApply(reply -> {
-                    if (!reply.isSuccess()) {
-                        return reply;
+        var response = RaftClientReply.newBuilder().setRequest(request);
+        return submit(server, request.getMessage().getContent())
+                .handle((done, failure) -> {
+                    if (failure != null) {
+                        return response.setException((RaftException) failure).build();
                     }
-                    Message encoded = Replies.message(reply.getMessage().getContent());
-                    return success(
-                            request,
-                            encoded.size() > groupBytesMax ? Message.EMPTY : encoded,
-                            reply);
+                    Bytes reply = EntryCodec.encode(done.reply().orElseThrow());
+                    return response.setSuccess()
+                            .setLogIndex(done.index())
+                            .setMessage(
+                                    reply.sizeBytes() > groupBytesMax
+                                            ? Message.EMPTY
+                                            : message(
+                                                    UnsafeByteOperations.unsafeWrap(reply.array())))
+                            .build();
                 });
     }
 
-    private static RaftClientReply success(
-            RaftClientRequest request, Message message, RaftClientReply logged) {
-        return RaftClientReply.newBuilder()
-                .setRequest(request)
-                .setSuccess()
-                .setMessage(message)
-                .setLogIndex(logged.getLogIndex())
-                .build();
-    }
-
-    /**
-     * Of the exceptions that a reply can carry, this one can tell of a cause.
-     *
-     * @param cause with a message
-     */
-    private RaftClientReply refusal(RaftServer server, RaftClientRequest request, Throwable cause) {
-        return RaftClientReply.newBuilder()
-                .setRequest(request)
-                .setException(
-                        new StateMachineException(
-                                RaftGroupMemberId.valueOf(server.getId(), group), cause))
-                .build();
+    /** Of the exceptions that a response can carry, this one can tell of a cause with a message. */
+    private RaftException refusal(RaftServer server, Throwable cause) {
+        return new StateMachineException(RaftGroupMemberId.valueOf(server.getId(), group), cause);
     }
 
     /** The next group, if one may go now; else none. Holds the lock. */
     private List<Proposal> take(RaftServer server) {
         dropLate(server);
         List<Proposal> taken = new ArrayList<>();
-        if (waiting.isEmpty() || inFlight >= inFlightMax) {
+        if (waiting.isEmpty() || inFlight >= depth.getAsInt()) {
             return taken;
         }
         int size = 0;
@@ -210,13 +214,13 @@ public final class GroupCommit {
     private void dropLate(RaftServer server) {
         long now = nanoTime.getAsLong();
         while (!waiting.isEmpty()
-                && now - waiting.peek().arrivedNanos() >= limitNanos(waiting.peek().sizeBytes())) {
+                && now - waiting.peek().arrivedNanos()
+                        >= timeouts.attemptNanos(waiting.peek().sizeBytes())) {
             Proposal late = waiting.remove();
             waitingBytes -= late.sizeBytes();
-            RaftClientReply answer =
-                    refusal(server, late.request(), new TimeoutException("the leader is slow"));
-            // Elsewhere, since what the answer sets off must not run under the lock.
-            var _ = late.answer().completeAsync(() -> answer);
+            RaftException slow = refusal(server, new TimeoutException("the leader is slow"));
+            // Elsewhere, since what the failure sets off must not run under the lock.
+            Thread.startVirtualThread(() -> late.answer().completeExceptionally(slow));
         }
     }
 
@@ -235,12 +239,8 @@ public final class GroupCommit {
         // The followers get the entry first, and the deadline runs while the disk may stall.
         var _ =
                 StoreLog.syncAfter(() ->
-                        Deadlines.limit(ask(server, sent), limitNanos(sizeBytes))
+                        Deadlines.limit(ask(server, sent), timeouts.attemptNanos(sizeBytes))
                                 .whenComplete(onEnd));
-    }
-
-    private long limitNanos(long sizeBytes) {
-        return AttemptLimit.nanos(MILLISECONDS.toNanos(limitMillis), sizeBytes);
     }
 
     private void sendNext(RaftServer server, List<Proposal> committed, long begunNanos) {
@@ -260,7 +260,7 @@ public final class GroupCommit {
         int[] writes = committed.stream().mapToInt(Proposal::commandCount).toArray();
         lock.lock();
         try {
-            if (inFlightMax == 1) {
+            if (depth.getAsInt() == 1) {
                 delay.await(
                         CommitDelay.expectedBack(writes),
                         Arrays.stream(writes).sum(),
@@ -277,7 +277,8 @@ public final class GroupCommit {
         try {
             // The server would hand it to yet another thread.
             var division = (RaftClientAsynchronousProtocol) server.getDivision(group);
-            return division.submitClientRequestAsync(request(server, sent));
+            return division.submitClientRequestAsync(
+                    request(client, server.getId(), group, grouped(sent)));
         } catch (IOException | RuntimeException | Error e) {
             // An error too: who waits behind this group would else wait for ever.
             return CompletableFuture.failedFuture(e);
@@ -285,63 +286,36 @@ public final class GroupCommit {
     }
 
     /** A single entry is its own group, and needs no copy. */
-    private static Message grouped(List<Proposal> sent) {
-        if (sent.size() == 1) {
-            return Replies.message(sent.getFirst().request().getMessage().getContent());
-        }
-        List<ByteBuffer> entries =
-                sent.stream()
-                        .map(one -> one.request().getMessage().getContent().asReadOnlyByteBuffer())
-                        .toList();
-        return Replies.message(UnsafeByteOperations.unsafeWrap(EntryCodec.group(entries)));
-    }
-
-    private RaftClientRequest request(RaftServer server, List<Proposal> sent) {
-        return RaftClientRequest.newBuilder()
-                .setClientId(client)
-                .setServerId(server.getId())
-                .setGroupId(group)
-                .setCallId(CallId.getAndIncrement())
-                .setMessage(grouped(sent))
-                .setType(RaftClientRequest.writeRequestType())
-                .setTimeoutMs(limitMillis)
-                .build();
+    private static ByteString grouped(List<Proposal> sent) {
+        return sent.size() == 1
+                ? sent.getFirst().entry()
+                : UnsafeByteOperations.unsafeWrap(
+                        EntryCodec.group(
+                                sent.stream()
+                                        .map(one -> one.entry().asReadOnlyByteBuffer())
+                                        .toList()));
     }
 
     private void answer(
-            RaftServer server, List<Proposal> sent, RaftClientReply reply, Throwable failure) {
-        if (failure != null) {
-            var cause =
-                    failure.getMessage() == null
-                            ? new TimeoutException("the log has not accepted the entries in time")
-                            : failure;
-            sent.forEach(one -> one.answer().complete(refusal(server, one.request(), cause)));
-        } else if (reply.isSuccess()) {
-            answer(sent, reply);
-        } else {
-            for (Proposal one : sent) {
-                one.answer()
+            RaftServer server, List<Proposal> sent, RaftClientReply response, Throwable failure) {
+        if (failure == null && response.getMessage() instanceof Replies(var replies)) {
+            for (int i = 0; i < sent.size(); i++) {
+                sent.get(i)
+                        .answer()
                         .complete(
-                                RaftClientReply.newBuilder()
-                                        .setRequest(one.request())
-                                        .setException(reply.getException())
-                                        .build());
+                                new Committed(response.getLogIndex(), Optional.of(replies.get(i))));
             }
-        }
-    }
-
-    private static void answer(List<Proposal> sent, RaftClientReply reply) {
-        List<Message> replies;
-        try {
-            replies = Replies.split(reply.getMessage());
-            Invariant.check(replies.size() == sent.size(), "each entry has a reply");
-        } catch (Invariant.BrokenInvariantException e) {
-            sent.forEach(one -> one.answer().completeExceptionally(e));
             return;
         }
-        for (int i = 0; i < sent.size(); i++) {
-            Proposal one = sent.get(i);
-            one.answer().complete(success(one.request(), replies.get(i), reply));
-        }
+        RaftException why =
+                failure == null && !response.isSuccess()
+                        ? response.getException()
+                        : refusal(
+                                server,
+                                failure == null || failure.getMessage() == null
+                                        ? new TimeoutException(
+                                                "the log has not accepted the entries in time")
+                                        : failure);
+        sent.forEach(one -> one.answer().completeExceptionally(why));
     }
 }

@@ -1,6 +1,5 @@
 package io.trireme.store.ratis.leader;
 
-import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
@@ -19,5 +18,5 @@ public interface LeaderChannel {
      */
     Optional<RaftPeerId> leader() throws IOException;
 
-    CompletableFuture<RaftClientReply> write(RaftPeerId leader, ByteString entry);
+    CompletableFuture<Committed> write(RaftPeerId leader, ByteString entry);
 }

@@ -1,6 +1,7 @@
 package io.trireme.store.ratis.leader;
 
 import io.trireme.store.ratis.config.StoreConfig;
+import io.trireme.store.ratis.reflect.PrivateMember;
 
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
@@ -126,7 +127,9 @@ public final class LeaderLoss {
             if (mayRetry(division, lost) && new CandidateOrder(own).ahead(lost) == 0) {
                 synchronized (division) {
                     if (mayRetry(division, lost)) {
-                        RatisInternals.timeOut(division);
+                        // As at its election timeout: it asks for pre-votes, then stands.
+                        PrivateMember.CHANGE_TO_CANDIDATE.call(
+                                division, /* without pre-vote */ false);
                     }
                 }
             }

@@ -7,6 +7,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.ProtoUtils;
@@ -55,6 +56,25 @@ public final class OwnDivision {
             throws IOException {
         return findAddress(division, member)
                 .orElseThrow(() -> new IOException(member + " is not a member"));
+    }
+
+    /**
+     * Keeps calls away from a member that starts or stops, for each of which Ratis would log an
+     * error.
+     *
+     * @throws IOException if the server is not in that group, still reads its log, or stops
+     */
+    public static RaftServer.Division requireRunning(RaftServer server, RaftGroupId group)
+            throws IOException {
+        RaftServer.Division division = server.getDivision(group);
+        // Not by its state: one whose log does not name it yet is STARTING until entries come.
+        if (division.getInfo().getCurrentRole() == null) {
+            throw new ServerNotReadyException(division.getMemberId() + " is still starting");
+        }
+        if (division.getInfo().getLifeCycleState().isClosingOrClosed()) {
+            throw new ServerNotReadyException(division.getMemberId() + " is stopping");
+        }
+        return division;
     }
 
     /** What begins a request that one member sends another. */

@@ -13,12 +13,7 @@ import java.util.concurrent.CompletableFuture;
  * Asks a member whether it would vote for this one, which changes nothing (Raft thesis §9.6). Who
  * answers takes part in the group, and tells how far its log reaches.
  */
-public final class PreVote {
-    private final OwnDivision own;
-
-    public PreVote(OwnDivision own) {
-        this.own = own;
-    }
+public record PreVote(OwnDivision own) {
 
     /**
      * The member's last entry, whatever it thinks of the vote. Fails soon if the member is stopping

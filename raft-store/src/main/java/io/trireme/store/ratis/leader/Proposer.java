@@ -25,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntSupplier;
 
 /**
  * Gathers this member's writes into entries. While as many entries as allowed are in flight, calls
@@ -39,6 +40,7 @@ public final class Proposer implements AutoCloseable {
 
     private final StoreLimits limits;
     private final StoreTimeouts timeouts;
+    private final IntSupplier depth;
     private final EntryDelivery delivery;
     private final StoreMetrics metrics;
     private final Histogram entrySizes;
@@ -51,13 +53,18 @@ public final class Proposer implements AutoCloseable {
     private long sequence;
     private boolean closed;
 
+    /**
+     * @param depth how many entries may be in flight
+     */
     public Proposer(
             StoreLimits limits,
             StoreTimeouts timeouts,
+            IntSupplier depth,
             EntryDelivery delivery,
             StoreMetrics metrics) {
         this.limits = limits;
         this.timeouts = timeouts;
+        this.depth = depth;
         this.delivery = delivery;
         this.metrics = metrics;
         this.entrySizes = metrics.registry().histogram("store.entry.commands");
@@ -149,7 +156,7 @@ public final class Proposer implements AutoCloseable {
     /** The next entry, if one may go now. Holds the lock. */
     private Optional<Batch> take() {
         if (waiting.isEmpty()
-                || inFlight.size() >= limits.entriesInFlightMax()
+                || inFlight.size() >= depth.getAsInt()
                 // A stuck entry must stay within reach of the state's memory of replies.
                 || (!inFlight.isEmpty()
                         && sequence - inFlight.first() >= Entry.SEQUENCE_WINDOW - 1)) {
@@ -203,10 +210,8 @@ public final class Proposer implements AutoCloseable {
             // The youngest's: a call that waited for long must not take the others with it.
             long deadline = batch.calls().getLast().deadlineNanos();
             answer(batch, delivery.deliver(batch.entry(), deadline));
-        } catch (EntryDelivery.SessionExpiredException e) {
-            sessionOver = true;
-            fail(batch, e.forCaller());
         } catch (StoreException e) {
+            sessionOver = e.getCause() instanceof EntryDelivery.SessionExpiredException;
             fail(batch, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -220,15 +225,18 @@ public final class Proposer implements AutoCloseable {
     private Optional<Batch> finish(Batch batch, long begunNanos, boolean sessionOver) {
         lock.lock();
         try {
-            if (limits.entriesInFlightMax() == 1) {
+            if (depth.getAsInt() == 1 && inFlight.size() == 1) {
                 int calls = batch.calls().size();
                 delay.await(calls, calls, System.nanoTime() - begunNanos);
             }
-            inFlight.remove(batch.entry().sequence());
-            if (sessionOver && client.equals(batch.entry().client())) {
-                client = UUID.randomUUID();
-                sequence = 0;
-                inFlight.clear();
+            // An entry of an earlier session no longer counts as in flight.
+            if (client.equals(batch.entry().client())) {
+                inFlight.remove(batch.entry().sequence());
+                if (sessionOver) {
+                    client = UUID.randomUUID();
+                    sequence = 0;
+                    inFlight.clear();
+                }
             }
             return take();
         } finally {

@@ -7,6 +7,8 @@ import io.trireme.store.StoreException;
 import io.trireme.store.ratis.config.StoreTimeouts;
 import io.trireme.store.ratis.transport.Deadlines;
 
+import org.apache.ratis.protocol.RaftPeerId;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +19,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Finds how much of the log a linearizable read must see, without writing to it: the members say
@@ -40,7 +41,8 @@ public final class ReadIndex {
     private final LeaderSignal signal;
     private final long limitNanos;
     private final long leaderlessNanos;
-    private final ReentrantLock lock = new ReentrantLock();
+
+    /** Guarded by this, like {@link #next}. */
     private boolean asking;
 
     /** Whose answers were enough last. */
@@ -53,8 +55,8 @@ public final class ReadIndex {
         this.standings = standings;
         this.signal = signal;
         this.limitNanos = timeouts.request().toNanos();
-        // Three elections may fail; a group without a leader for longer has no quorum.
-        this.leaderlessNanos = timeouts.electionTimeoutMax().multipliedBy(3).toNanos();
+
+        this.leaderlessNanos = timeouts.leaderless().toNanos();
     }
 
     /** What members have answered so far. */
@@ -86,8 +88,7 @@ public final class ReadIndex {
     public long find() throws InterruptedException {
         Question mine;
         boolean first;
-        lock.lock();
-        try {
+        synchronized (this) {
             first = !asking;
             asking = true;
             if (first) {
@@ -96,8 +97,6 @@ public final class ReadIndex {
                 next = next == null ? new Question() : next;
                 mine = next;
             }
-        } finally {
-            lock.unlock();
         }
         if (first) {
             ask(mine);
@@ -117,16 +116,11 @@ public final class ReadIndex {
         }
     }
 
-    private Optional<Question> takeNext() {
-        lock.lock();
-        try {
-            Optional<Question> taken = Optional.ofNullable(next);
-            next = null;
-            asking = taken.isPresent();
-            return taken;
-        } finally {
-            lock.unlock();
-        }
+    private synchronized Optional<Question> takeNext() {
+        Optional<Question> taken = Optional.ofNullable(next);
+        next = null;
+        asking = taken.isPresent();
+        return taken;
     }
 
     private void askApart(Question first) {
@@ -149,7 +143,7 @@ public final class ReadIndex {
             boolean first = true;
             while (!question.index.isDone()) {
                 long seen = signal.changes();
-                Optional<String> leader = standings.leader();
+                Optional<String> leader = standings.leader().map(RaftPeerId::toString);
                 long now = System.nanoTime();
                 if (leader.isPresent()) {
                     leaderless = now + leaderlessNanos;

@@ -35,7 +35,7 @@ import java.util.TreeSet;
 public record ReadIndexResponse(
         long term, boolean leads, long committed, List<Set<String>> voters) {
 
-    /** {@link Calls#STANDING} with its reply decoded. */
+    /** The question for it (decision 0019). */
     public static final Call<RaftRpcRequestProto, ReadIndexResponse> CALL =
             new Call<>(
                     Calls.STANDING.kind(),
@@ -45,7 +45,7 @@ public record ReadIndexResponse(
                             .map(ReadIndexResponse::encode, ReadIndexResponse::decode));
 
     /** How a member stands now. */
-    static ReadIndexResponse of(RaftServer.Division division) {
+    public static ReadIndexResponse of(RaftServer.Division division) {
         DivisionInfo info = division.getInfo();
         long term = info.getCurrentTerm();
         // The role is looked at after the entry: who is deposed gives it up before it takes entries

@@ -1,5 +1,7 @@
 package io.trireme.store.ratis.leader;
 
+import org.apache.ratis.protocol.RaftPeerId;
+
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +16,7 @@ public interface Standings {
      *
      * @throws IOException if this member is stopping
      */
-    Optional<String> leader() throws IOException;
+    Optional<RaftPeerId> leader() throws IOException;
 
     /**
      * How this member stands, which is in its group.

@@ -1,6 +1,8 @@
 package io.trireme.store.ratis.log;
 
-import io.trireme.store.ratis.files.DataFolder;
+import com.google.common.io.MoreFiles;
+
+import io.trireme.common.io.Durable;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -9,7 +11,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
 
 /** The log's directory on a real file system. */
 public record LogDirectory(Path path) implements LogDisk {
@@ -20,9 +21,9 @@ public record LogDirectory(Path path) implements LogDisk {
 
     @Override
     public List<String> names() throws IOException {
-        try (Stream<Path> files = Files.list(path)) {
-            return files.map(file -> file.getFileName().toString()).toList();
-        }
+        return MoreFiles.listFiles(path).stream()
+                .map(file -> file.getFileName().toString())
+                .toList();
     }
 
     @Override
@@ -48,7 +49,7 @@ public record LogDirectory(Path path) implements LogDisk {
 
     @Override
     public void syncNames() throws IOException {
-        DataFolder.sync(path);
+        Durable.sync(path);
     }
 
     /** Reads avoid the file's channel: Ratis interrupts its readers, which would close it. */

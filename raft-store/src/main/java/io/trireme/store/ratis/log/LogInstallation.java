@@ -2,7 +2,7 @@ package io.trireme.store.ratis.log;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.trireme.store.ratis.files.DataFolder;
+import io.trireme.common.io.Durable;
 import io.trireme.store.ratis.metrics.StoreMetrics;
 import io.trireme.store.ratis.reflect.PrivateMember;
 import io.trireme.store.ratis.transport.OnDemandThread;
@@ -32,9 +32,9 @@ public final class LogInstallation {
         RaftStorage storage = division.getRaftStorage();
         Path group = storage.getStorageDir().getRoot().toPath();
         // Ratis syncs none of the directories that it creates.
-        DataFolder.sync(group);
-        DataFolder.sync(group.getParent());
-        DataFolder.sync(group.getParent().getParent());
+        Durable.sync(group);
+        Durable.sync(group.getParent());
+        Durable.sync(group.getParent().getParent());
 
         Executor background = OnDemandThread.named("store-log");
         var log =

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 final class LogQueue implements Closeable {
     private final LogWriter writer;
     private final LogProgress progress;
-    private final Executor inASecond;
+    private final Executor delayed;
     private final Consumer<Throwable> onFault;
     private final Queue<Change> waiting = new ConcurrentLinkedQueue<>();
     private final Lock writing = new ReentrantLock();
@@ -43,13 +43,10 @@ final class LogQueue implements Closeable {
             CheckedRunnable<IOException> write, Runnable onDurable, CompletableFuture<Void> done) {}
 
     LogQueue(
-            LogWriter writer,
-            LogProgress progress,
-            Executor inASecond,
-            Consumer<Throwable> onFault) {
+            LogWriter writer, LogProgress progress, Executor delayed, Consumer<Throwable> onFault) {
         this.writer = writer;
         this.progress = progress;
-        this.inASecond = inASecond;
+        this.delayed = delayed;
         this.onFault = onFault;
     }
 
@@ -91,7 +88,7 @@ final class LogQueue implements Closeable {
         writer.flush();
         changes.forEach(change -> change.onDurable().run());
         if (!changes.isEmpty() && !markDue.getAndSet(true)) {
-            inASecond.execute(this::syncMark);
+            delayed.execute(this::syncMark);
         }
     }
 

@@ -124,7 +124,7 @@ public final class LogRecovery {
     }
 
     /** Without a mark, nothing shows that the entries around a missing sector were unsynced. */
-    private boolean mayBeTorn(SegmentName name, LogSegmentFile file) {
+    private boolean mayBeTorn(SegmentName name, LogSegmentFile file) throws IOException {
         return name.end().isEmpty()
                 && ((mark.covers(name.start()) && file.lacksSector()) || file.torn());
     }

@@ -96,7 +96,7 @@ final class LogSegmentFile {
      * Whether the file ends in the beginning of an entry. A whole entry that does not match its
      * checksum, and one with another behind it, are not torn in this way.
      */
-    boolean torn() {
+    boolean torn() throws IOException {
         if (written <= end || !headerFits()) {
             return false;
         }
@@ -109,7 +109,7 @@ final class LogSegmentFile {
      * Whether a sector of the first bad entry is unwritten. Anything may follow, since the sectors
      * of one flush reach the disk in any order.
      */
-    boolean lacksSector() {
+    boolean lacksSector() throws IOException {
         // A damaged size can reach into the preallocated zeros, which prove nothing.
         long to = claimedEnd() <= written + CHECKSUM_BYTES ? claimedEnd() : written;
         // The first sector may hold nothing of the entry but its size.
@@ -159,13 +159,15 @@ final class LogSegmentFile {
     }
 
     /** Only the size of the last entry was damaged: it may have been acknowledged. */
-    private boolean wholeWithAnotherSize() {
+    private boolean wholeWithAnotherSize() throws IOException {
         for (int entryEnd = written; entryEnd < written + CHECKSUM_BYTES; entryEnd++) {
             for (int sizeBytes = 1; sizeBytes <= 5; sizeBytes++) {
                 int size = entryEnd - CHECKSUM_BYTES - sizeBytes - end;
                 if (entryEnd <= bytes.length && size > 0 && sizeBytes(size) == sizeBytes) {
                     var crc = new CRC32C();
-                    crc.update(encodeSize(size));
+                    var encoded = new byte[sizeBytes];
+                    CodedOutputStream.newInstance(encoded).writeUInt32NoTag(size);
+                    crc.update(encoded);
                     crc.update(bytes, end + sizeBytes, size);
                     int found = ByteBuffer.wrap(bytes).getInt(entryEnd - CHECKSUM_BYTES);
                     if ((int) crc.getValue() == found) {
@@ -202,13 +204,5 @@ final class LogSegmentFile {
 
     private static int sizeBytes(long size) {
         return CodedOutputStream.computeUInt64SizeNoTag(Math.max(0, size));
-    }
-
-    private static byte[] encodeSize(int size) {
-        byte[] encoded = new byte[sizeBytes(size)];
-        for (int i = 0; i < encoded.length; i++) {
-            encoded[i] = (byte) (((size >>> (7 * i)) & 0x7f) | (i + 1 < encoded.length ? 0x80 : 0));
-        }
-        return encoded;
     }
 }

@@ -2,6 +2,7 @@ package io.trireme.store.ratis.log;
 
 import static io.trireme.store.ratis.log.LogRecovery.damaged;
 
+import io.trireme.common.io.Durable;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
@@ -14,7 +15,6 @@ import org.apache.ratis.server.protocol.TermIndex;
 import java.io.File;
 import java.io.IOException;
 import java.io.Reader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -49,7 +49,7 @@ public final class RaftFiles {
     }
 
     /**
-     * Checks the folder of a group; looks only.
+     * Checks a group's directory, and changes nothing.
      *
      * @param applied the last entry that the state holds, or -1
      * @param members who may have got this member's vote
@@ -69,12 +69,7 @@ public final class RaftFiles {
         if (!Files.exists(file)) {
             throw damaged(file, "it is missing");
         }
-        var vote = new Properties();
-        try (Reader in = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            vote.load(in);
-        } catch (IOException | IllegalArgumentException e) {
-            throw damaged(file, "it cannot be read: " + e.getMessage());
-        }
+        Properties vote = readVote(file);
         String term = vote.getProperty("term", "");
         String votedFor = vote.getProperty("votedFor", "");
         if (!term.matches("\\d{1,18}")) {
@@ -87,19 +82,44 @@ public final class RaftFiles {
         }
     }
 
+    private static Properties readVote(Path file) {
+        var vote = new Properties();
+        try (Reader in = Files.newBufferedReader(file)) {
+            vote.load(in);
+        } catch (IOException | IllegalArgumentException e) {
+            throw damaged(file, "it cannot be read: " + e.getMessage());
+        }
+        return vote;
+    }
+
+    /**
+     * Reports a stored term below that of the last entry; the vote has no checksum. Raising it
+     * would not be safe: the member may have voted in any later term. The files must have passed
+     * {@link #check}.
+     */
+    public static Optional<String> findLowTerm(Path group, long logTerm) {
+        Path file = group.resolve("current/raft-meta");
+        long term = Long.parseLong(readVote(file).getProperty("term"));
+        return term < logTerm
+                ? Optional.of(
+                        "%s is damaged: its term %d is below the log's term %d"
+                                .formatted(file, term, logTerm))
+                : Optional.empty();
+    }
+
     /** Makes the checkpoints durable, or deletes what an interrupted first start has left. */
     public static void prepare(Path group) throws IOException {
         if (exist(group)) {
             // A killed process may not have synced the checkpoint that replaces the log.
-            DataFolder.sync(Files.createDirectories(group.resolve("sm")));
+            Durable.sync(Files.createDirectories(group.resolve("sm")));
         } else {
             DataFolder.deleteTree(group);
         }
     }
 
     /**
-     * Hands on the entries of a group's log behind one, in order; looks only. An entry that was
-     * being appended at a crash is left out.
+     * Reads the entries of a group's log after an index, in order. An entry that was being appended
+     * at a crash is left out.
      *
      * @throws DataFolderException if the log does not reach that entry, or an entry is damaged
      */
@@ -108,7 +128,7 @@ public final class RaftFiles {
         log(group).readAfter(index, reader);
     }
 
-    /** The last whole entry of a group's log, if it has any; looks only, and checks no others. */
+    /** The last whole entry of a group's log, if it has any. It checks no others. */
     public static Optional<TermIndex> last(Path group) throws IOException {
         return log(group).last();
     }

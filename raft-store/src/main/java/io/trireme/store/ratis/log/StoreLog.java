@@ -63,7 +63,7 @@ public final class StoreLog extends RaftLogBase {
      *
      * @param checkpoint the last entry of the newest durable checkpoint, or -1
      * @param background writes the changes that are made outside {@link #syncAfter}
-     * @param inASecond runs a task after a delay
+     * @param delayed runs a task a second later
      * @param onFlush tells a leader that more of its log may be durable
      * @param onFault hears of the first failure of the disk; the log then refuses all changes
      */
@@ -74,7 +74,7 @@ public final class StoreLog extends RaftLogBase {
             LongSupplier checkpoint,
             StoreMetrics metrics,
             Executor background,
-            Executor inASecond,
+            Executor delayed,
             Runnable onFlush,
             Consumer<Throwable> onFault) {}
 
@@ -134,7 +134,7 @@ public final class StoreLog extends RaftLogBase {
         writer = new LogWriter(parts.disk(), segmentBytes / 8, parts.metrics());
         queue =
                 new LogQueue(
-                        writer, parts.metrics().logProgress(), parts.inASecond(), parts.onFault());
+                        writer, parts.metrics().logProgress(), parts.delayed(), parts.onFault());
         try {
             writer.resume(segments, flushed);
             for (EntrySlot slot : slots) {
@@ -344,7 +344,7 @@ public final class StoreLog extends RaftLogBase {
      * with it are not known to be the leader's. Without the conflicting entry the log ends before
      * the snapshot, and so is deleted whole, even after a crash.
      */
-    public void prepareFor(TermIndex snapshot) throws IOException {
+    public void makeRoomFor(TermIndex snapshot) throws IOException {
         dropConflicting(snapshot);
         queue.sync();
         queue.requireWorking();

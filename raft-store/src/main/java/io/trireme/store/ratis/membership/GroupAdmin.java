@@ -5,7 +5,8 @@ import io.trireme.store.core.CommandOutcome;
 import io.trireme.store.core.Entry;
 import io.trireme.store.core.EntryCodec;
 import io.trireme.store.core.EntryReply;
-import io.trireme.store.ratis.leader.Replies;
+import io.trireme.store.ratis.leader.Committed;
+import io.trireme.store.ratis.leader.GroupCommit;
 import io.trireme.store.ratis.transport.Call;
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.PeerClient;
@@ -14,9 +15,7 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.GroupInfoRequest;
 import org.apache.ratis.protocol.GroupListRequest;
-import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -24,15 +23,15 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.IOUtils;
+import org.apache.ratis.util.TimeDuration;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Ratis' administrative calls, in process or to another server. */
 public final class GroupAdmin {
@@ -90,8 +89,16 @@ public final class GroupAdmin {
     boolean enroll(RaftPeer leader, Command.Enroll command) throws IOException {
         // Each attempt has its own session, because the command is idempotent.
         var entry = new Entry(UUID.randomUUID(), 1, List.of(command));
+        var request =
+                GroupCommit.request(
+                        client,
+                        leader.getId(),
+                        group,
+                        UnsafeByteOperations.unsafeWrap(EntryCodec.encodeToBuffer(entry)));
         EntryReply reply =
-                Replies.find(write(leader, EntryCodec.encode(entry).array())).orElseThrow();
+                Committed.of(requireSuccess(send(leader, Calls.PROPOSE, request)))
+                        .reply()
+                        .orElseThrow();
         if (reply instanceof EntryReply.Applied(var outcomes)
                 && outcomes.getFirst() instanceof CommandOutcome.Enrolled(boolean accepted)) {
             return accepted;
@@ -99,30 +106,13 @@ public final class GroupAdmin {
         throw new IOException("the enrollment was not applied: " + reply);
     }
 
-    /**
-     * Sends an entry to another server, which should lead; one attempt.
-     *
-     * @throws IOException if it does not lead or does not answer; the entry may be applied
-     */
-    private Message write(RaftPeer leader, byte[] entry) throws IOException {
-        RaftClientReply reply =
-                send(
-                        leader,
-                        Calls.PROPOSE,
-                        RaftClientRequest.newBuilder()
-                                .setClientId(client)
-                                .setServerId(leader.getId())
-                                .setGroupId(group)
-                                .setCallId(CallId.getAndIncrement())
-                                .setMessage(Replies.message(entry))
-                                .setType(RaftClientRequest.writeRequestType())
-                                .build());
+    private static RaftClientReply requireSuccess(RaftClientReply reply) throws IOException {
         if (!reply.isSuccess()) {
             throw reply.getException() == null
-                    ? new IOException("the leader did not accept the entry")
+                    ? new IOException("the leader rejected the request")
                     : reply.getException();
         }
-        return reply.getMessage();
+        return reply;
     }
 
     /**
@@ -136,15 +126,10 @@ public final class GroupAdmin {
         var request =
                 new SetConfigurationRequest(
                         client, leader.getId(), group, CallId.getAndIncrement(), arguments);
-        RaftClientReply reply =
+        requireSuccess(
                 isLocal(leader)
                         ? inProcess(request, limit)
-                        : send(leader, Calls.CHANGE_MEMBERS, request);
-        if (!reply.isSuccess()) {
-            throw reply.getException() == null
-                    ? new IOException("the leader did not change the members")
-                    : reply.getException();
-        }
+                        : send(leader, Calls.CHANGE_MEMBERS, request));
     }
 
     /** Asks the leader to hand its leadership on. */
@@ -157,29 +142,17 @@ public final class GroupAdmin {
                         CallId.getAndIncrement(),
                         successor,
                         limit.toMillis());
-        RaftClientReply reply =
+        requireSuccess(
                 isLocal(leader)
                         ? server.transferLeadership(request)
-                        : send(leader, Calls.TRANSFER_LEADERSHIP, request);
-        if (!reply.isSuccess()) {
-            throw reply.getException() == null
-                    ? new IOException("leadership was not transferred")
-                    : reply.getException();
-        }
+                        : send(leader, Calls.TRANSFER_LEADERSHIP, request));
     }
 
     private RaftClientReply inProcess(SetConfigurationRequest request, Duration limit)
             throws IOException {
-        try {
-            return changes.change(server, request).get(limit.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
-        } catch (TimeoutException e) {
-            throw new IOException("the membership change has not finished yet", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw (IOException) new InterruptedIOException("interrupted").initCause(e);
-        }
+        var timeout = TimeDuration.valueOf(limit.toMillis(), TimeUnit.MILLISECONDS);
+        return IOUtils.getFromFuture(
+                changes.change(server, request), () -> "the membership change", timeout);
     }
 
     private <Q, A> A send(RaftPeer peer, Call<Q, A> call, Q request) throws IOException {

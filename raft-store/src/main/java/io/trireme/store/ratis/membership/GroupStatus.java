@@ -32,25 +32,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** What a Raft server knows of its group without asking anybody. */
-public final class GroupStatus {
+/**
+ * What a Raft server knows of its group without asking anybody.
+ *
+ * @param silenceMillis who has not answered for so long is no successor
+ */
+public record GroupStatus(OwnDivision own, LeaderHistory history, long silenceMillis) {
     private static final Logger LOG = LoggerFactory.getLogger(GroupStatus.class);
 
     /** Long enough for a restart, or for a follower to verify a large snapshot. */
     private static final long ABSENT_AFTER_MILLIS = 60_000;
-
-    private final OwnDivision own;
-    private final LeaderHistory history;
-    private final long silenceMillis;
-
-    /**
-     * @param silenceMillis who has not answered for so long is no successor
-     */
-    public GroupStatus(OwnDivision own, LeaderHistory history, long silenceMillis) {
-        this.history = history;
-        this.own = own;
-        this.silenceMillis = silenceMillis;
-    }
 
     /** Voters and learners, told apart by their startup role, in the order of their ids. */
     public static List<RaftPeer> peers(RaftConfiguration members) {
@@ -195,10 +186,10 @@ public final class GroupStatus {
                     : StoreStatus.Role.STARTING;
         }
         return switch (info.getCurrentRole()) {
-            case RaftPeerRole r when r == RaftPeerRole.LEADER -> StoreStatus.Role.LEADER;
-            case RaftPeerRole r when r == RaftPeerRole.CANDIDATE -> StoreStatus.Role.CANDIDATE;
-            case RaftPeerRole r when r == RaftPeerRole.LISTENER -> StoreStatus.Role.LISTENER;
-            case RaftPeerRole _ -> StoreStatus.Role.FOLLOWER;
+            case LEADER -> StoreStatus.Role.LEADER;
+            case CANDIDATE -> StoreStatus.Role.CANDIDATE;
+            case LISTENER -> StoreStatus.Role.LISTENER;
+            case FOLLOWER, UNRECOGNIZED -> StoreStatus.Role.FOLLOWER;
         };
     }
 

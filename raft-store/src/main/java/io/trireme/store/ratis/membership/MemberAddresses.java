@@ -5,23 +5,15 @@ import io.trireme.store.MembershipOutcome;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.files.MemberStartException;
 import io.trireme.store.ratis.files.StoredPeers;
 import io.trireme.store.ratis.log.LogLock;
-import io.trireme.store.ratis.transport.Call;
-import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.PeerClient;
 import io.trireme.store.ratis.transport.PeerProtocol;
 import io.trireme.store.ratis.transport.PeerTls;
 
-import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupInfoReply;
-import org.apache.ratis.protocol.GroupInfoRequest;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.SetConfigurationRequest;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
-import org.apache.ratis.rpc.CallId;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,8 +37,8 @@ public final class MemberAddresses implements AutoCloseable {
 
     private final String self;
     private final Path dataFolder;
-    private final RaftGroupId group;
-    private final ClientId client = ClientId.randomId();
+    private final String clusterId;
+    private final GroupAdmin admin;
     private final PeerClient peers;
 
     /** The address of each member, corrected by the responses. */
@@ -58,10 +50,13 @@ public final class MemberAddresses implements AutoCloseable {
     public MemberAddresses(StoreConfig config, List<Member> members) throws IOException {
         this.self = config.self();
         this.dataFolder = config.dataFolder();
-        this.group = PeerProtocol.groupId(config);
-        this.peers =
-                new PeerClient(
-                        PeerTls.read(config.tls()), PeerProtocol.messageBytesMax(config.limits()));
+        this.clusterId = config.clusterId();
+        try {
+            this.peers = new PeerClient(PeerTls.read(config), config);
+        } catch (MemberStartException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        this.admin = new GroupAdmin(PeerProtocol.groupId(config), peers, CALL_LIMIT);
         members.forEach(member -> addresses.put(member.id(), member.address()));
     }
 
@@ -72,10 +67,7 @@ public final class MemberAddresses implements AutoCloseable {
      *     directory
      */
     public static List<Member> stored(Path dataFolder, String clusterId) throws IOException {
-        Path log =
-                DataFolder.existing(dataFolder)
-                        .raft()
-                        .resolve(PeerProtocol.groupId(clusterId).getUuid().toString());
+        Path log = DataFolder.existing(dataFolder).log(clusterId);
         return StoredPeers.read(log).orElse(List.of()).stream().map(StoredPeers::member).toList();
     }
 
@@ -124,7 +116,7 @@ public final class MemberAddresses implements AutoCloseable {
                 return false;
             }
             DataFolder folder = DataFolder.existing(dataFolder);
-            LogLock.take(folder, folder.raft().resolve(group.getUuid().toString())).close();
+            LogLock.take(folder, folder.log(clusterId)).close();
             return true;
         } catch (IOException | DataFolderException _) {
             // The member holds the lock.
@@ -183,15 +175,8 @@ public final class MemberAddresses implements AutoCloseable {
                 transferLeadership(view);
                 return Optional.empty();
             }
-            send(
-                    target,
-                    Calls.CHANGE_MEMBERS,
-                    new SetConfigurationRequest(
-                            client,
-                            RaftPeerId.valueOf(id),
-                            group,
-                            CallId.getAndIncrement(),
-                            StoredPeers.change(conf, next)));
+            admin.change(
+                    StoredPeers.peer(id, target), StoredPeers.change(conf, next, 1), CALL_LIMIT);
         }
         Member changed =
                 next.stream().filter(member -> member.id().equals(self)).findFirst().orElseThrow();
@@ -212,16 +197,10 @@ public final class MemberAddresses implements AutoCloseable {
                         .findFirst()
                         .orElseThrow(() ->
                                 new IOException("no other voting member can take over leadership"));
-        send(
-                addresses.get(self),
-                Calls.TRANSFER_LEADERSHIP,
-                new TransferLeadershipRequest(
-                        client,
-                        RaftPeerId.valueOf(self),
-                        group,
-                        CallId.getAndIncrement(),
-                        RaftPeerId.valueOf(successor.id()),
-                        CALL_LIMIT.toMillis()));
+        admin.transfer(
+                StoredPeers.peer(self, addresses.get(self)),
+                RaftPeerId.valueOf(successor.id()),
+                CALL_LIMIT);
     }
 
     private Set<String> silent(List<Member> members) {
@@ -262,20 +241,7 @@ public final class MemberAddresses implements AutoCloseable {
     }
 
     private GroupInfoReply describe(String id, String address) throws IOException {
-        var request =
-                new GroupInfoRequest(
-                        client, RaftPeerId.valueOf(id), group, CallId.getAndIncrement());
-        return peers.call(address, Calls.DESCRIBE_GROUP, request, CALL_LIMIT);
-    }
-
-    private <Q> void send(String address, Call<Q, RaftClientReply> call, Q request)
-            throws IOException {
-        RaftClientReply reply = peers.call(address, call, request, CALL_LIMIT);
-        if (!reply.isSuccess()) {
-            throw reply.getException() == null
-                    ? new IOException("the leader rejected the request")
-                    : reply.getException();
-        }
+        return admin.info(StoredPeers.peer(id, address));
     }
 
     @Override

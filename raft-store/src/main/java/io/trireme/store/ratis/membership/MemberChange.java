@@ -53,12 +53,9 @@ sealed interface MemberChange {
 
         @Override
         public Plan plan(GroupView group) {
-            if (group.find(id()).isPresent()) {
-                return new Denied(
-                        Refusal.MEMBER_EXISTS,
-                        "there is a member " + id() + " already; remove it first");
-            }
-            Optional<Denied> clash = clash(group, candidate.address());
+            Optional<Denied> clash =
+                    findNamed(group.members(), id())
+                            .or(() -> clash(group.members(), candidate.address()));
             if (clash.isPresent()) {
                 return clash.get();
             }
@@ -127,7 +124,7 @@ sealed interface MemberChange {
             if (found.get().address().equals(address)) {
                 return new Next(group.members());
             }
-            Optional<Denied> clash = clash(group, address);
+            Optional<Denied> clash = clash(group.members(), address);
             if (clash.isPresent()) {
                 return clash.get();
             }
@@ -190,8 +187,18 @@ sealed interface MemberChange {
         return new Next(members);
     }
 
-    private static Optional<Denied> clash(GroupView group, String address) {
-        return group.members().stream()
+    static Optional<Denied> findNamed(List<Member> members, String id) {
+        return members.stream()
+                .filter(member -> member.id().equals(id))
+                .findFirst()
+                .map(_ ->
+                        new Denied(
+                                Refusal.MEMBER_EXISTS,
+                                "there is a member " + id + " already; remove it first"));
+    }
+
+    static Optional<Denied> clash(List<Member> members, String address) {
+        return members.stream()
                 .filter(member -> member.address().equals(address))
                 .findFirst()
                 .map(member ->

@@ -36,16 +36,10 @@ import java.util.function.Supplier;
  */
 public final class MemberChangeGuard {
     private final AtomicBoolean busy = new AtomicBoolean();
-    private final JoinCheck joinCheck;
+    private final PeerVersions versions;
 
-    public MemberChangeGuard(JoinCheck joinCheck) {
-        this.joinCheck = joinCheck;
-    }
-
-    /** Rejects a server that must not become a member. */
-    @FunctionalInterface
-    public interface JoinCheck {
-        void require(String id, String address) throws IOException;
+    public MemberChangeGuard(PeerVersions versions) {
+        this.versions = versions;
     }
 
     public boolean isBusy() {
@@ -130,7 +124,11 @@ public final class MemberChangeGuard {
             for (RaftPeer peer : planned.getPeersInNewConf(role)) {
                 if (current.getPeer(peer.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
                         == null) {
-                    joinCheck.require(peer.getId().toString(), peer.getAddress());
+                    var mismatch =
+                            versions.findMismatch(peer.getId().toString(), peer.getAddress());
+                    if (mismatch.isPresent()) {
+                        throw new IOException(mismatch.get());
+                    }
                 }
             }
         }

@@ -1,5 +1,7 @@
 package io.trireme.store.ratis.membership;
 
+import com.google.common.base.Throwables;
+
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 
 import java.net.ConnectException;
@@ -7,9 +9,7 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 import javax.net.ssl.SSLException;
 
@@ -18,8 +18,7 @@ final class PeerFailure {
     private PeerFailure() {}
 
     static String sentence(Throwable failure) {
-        List<Throwable> causes =
-                Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList();
+        List<Throwable> causes = Throwables.getCausalChain(failure);
         Throwable root = causes.getLast();
         return causes.stream()
                 .flatMap(cause -> known(cause, root).stream())

@@ -46,7 +46,7 @@ public final class PeerReports implements AutoCloseable {
 
     public PeerReports(StoreConfig config, PeerTls tls, Supplier<ClusterVersion> cluster) {
         this.config = config;
-        this.peers = new PeerClient(tls, PeerProtocol.messageBytesMax(config.limits()));
+        this.peers = new PeerClient(tls, config);
         this.cluster = cluster;
     }
 

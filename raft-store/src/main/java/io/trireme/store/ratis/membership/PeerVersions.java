@@ -86,12 +86,4 @@ public final class PeerVersions {
         return version.findMismatch(cluster.get())
                 .map(why -> "%s at %s is %s".formatted(id, address, why));
     }
-
-    /** {@link #findMismatch} as a {@link MemberChangeGuard.JoinCheck}. */
-    public void requireFitting(String id, String address) throws IOException {
-        Optional<String> mismatch = findMismatch(id, address);
-        if (mismatch.isPresent()) {
-            throw new IOException(mismatch.get());
-        }
-    }
 }

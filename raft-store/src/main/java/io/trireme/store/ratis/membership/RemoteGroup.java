@@ -4,7 +4,6 @@ import com.google.common.util.concurrent.Futures;
 
 import io.trireme.store.Members;
 import io.trireme.store.ratis.config.StoreConfig;
-import io.trireme.store.ratis.files.MemberStartException;
 import io.trireme.store.ratis.files.StoredPeers;
 import io.trireme.store.ratis.transport.PeerClient;
 import io.trireme.store.ratis.transport.PeerProtocol;
@@ -27,8 +26,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Executors;
 
-import javax.net.ssl.SSLException;
-
 /**
  * The Raft group as seen over the peer ports, for a server that is not a working member of it. One
  * thread uses it; any may close it.
@@ -36,7 +33,7 @@ import javax.net.ssl.SSLException;
 public final class RemoteGroup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteGroup.class);
 
-    private final StoreConfig config;
+    private final String self;
     private final PeerClient peers;
     private final GroupAdmin admin;
 
@@ -45,21 +42,12 @@ public final class RemoteGroup implements AutoCloseable {
 
     /**
      * @param known addresses of other members, in addition to the configured ones
-     * @throws MemberStartException if the member's certificate cannot be used
+     * @throws io.trireme.store.ratis.files.MemberStartException if the member's certificate cannot
+     *     be used
      */
     public RemoteGroup(StoreConfig config, Collection<String> known) {
-        this.config = config;
-        try {
-            this.peers =
-                    new PeerClient(
-                            PeerTls.read(config.tls()),
-                            PeerProtocol.messageBytesMax(config.limits()));
-        } catch (SSLException e) {
-            throw new MemberStartException(
-                    "member %s cannot use its certificate: %s"
-                            .formatted(config.self(), e.getMessage()),
-                    e);
-        }
+        this.self = config.self();
+        this.peers = new PeerClient(PeerTls.read(config), config);
         this.admin =
                 new GroupAdmin(PeerProtocol.groupId(config), peers, config.timeouts().attempt());
         addresses.addAll(known);
@@ -89,7 +77,7 @@ public final class RemoteGroup implements AutoCloseable {
 
         /** The number of membership changes, which is every member's priority. */
         int changes() {
-            return members().stream().mapToInt(RaftPeer::getPriority).max().orElse(0);
+            return StoredPeers.changes(members());
         }
 
         Optional<Members.Member> find(String id) {
@@ -131,7 +119,7 @@ public final class RemoteGroup implements AutoCloseable {
         var asked = new TreeSet<String>();
         var threads =
                 Executors.newThreadPerTaskExecutor(
-                        Thread.ofVirtual().name("store-" + config.self() + "-survey").factory());
+                        Thread.ofVirtual().name("store-" + self + "-survey").factory());
         try {
             var calls = new ExecutorCompletionService<Optional<GroupInfoReply>>(threads);
             for (int done = 0;
@@ -174,8 +162,7 @@ public final class RemoteGroup implements AutoCloseable {
 
     private Optional<GroupInfoReply> describe(String address) {
         try {
-            return Optional.of(
-                    admin.info(RaftPeer.newBuilder().setId("unknown").setAddress(address).build()));
+            return Optional.of(admin.info(StoredPeers.peer("unknown", address)));
         } catch (IOException e) {
             LOG.atDebug()
                     .addKeyValue("peer", address)

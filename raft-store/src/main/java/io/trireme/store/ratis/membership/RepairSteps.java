@@ -3,14 +3,10 @@ package io.trireme.store.ratis.membership;
 import io.trireme.store.Members;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
-import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.RepairRecord;
 import io.trireme.store.ratis.files.StoredPeers;
-import io.trireme.store.ratis.transport.PeerProtocol;
 
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.util.NetUtils;
 
 import java.io.IOException;
@@ -26,18 +22,7 @@ import java.util.Optional;
  * change, and is called until it returns no reason to wait. All throw {@link Abandoned} if an
  * operator must decide.
  */
-public final class RepairSteps {
-    private final StoreConfig config;
-    private final DataFolder folder;
-    private final RemoteGroup group;
-    private final Duration silence;
-
-    public RepairSteps(StoreConfig config, DataFolder folder, RemoteGroup group) {
-        this.config = config;
-        this.folder = folder;
-        this.group = group;
-        this.silence = config.timeouts().electionTimeoutMax().multipliedBy(2);
-    }
+public record RepairSteps(StoreConfig config, DataFolder folder, RemoteGroup group) {
 
     /** A repair that must not begin or continue. */
     public static final class Abandoned extends Exception {
@@ -59,7 +44,7 @@ public final class RepairSteps {
             boolean listed = view.find(config.self()).isPresent();
             boolean heard =
                     leader.findSilence(config.self())
-                            .filter(time -> !listed || time.compareTo(silence) <= 0)
+                            .filter(time -> !listed || time.compareTo(silence()) <= 0)
                             .isPresent();
             Optional<Members.Member> own =
                     view.find(config.self())
@@ -140,17 +125,17 @@ public final class RepairSteps {
                 .findFirst();
     }
 
+    /** Their damage may be the one that is being repaired. */
     private List<RaftPeer> storedMembers() {
-        try {
-            return StoredPeers.read(log()).orElse(List.of());
-        } catch (IOException | DataFolderException _) {
-            // That may be the damage which is being repaired.
-            return List.of();
-        }
+        return StoredPeers.readIfWhole(log());
+    }
+
+    private Duration silence() {
+        return config.timeouts().electionTimeoutMax().multipliedBy(2);
     }
 
     private Path log() {
-        return folder.raft().resolve(PeerProtocol.groupId(config).getUuid().toString());
+        return folder.log(config.clusterId());
     }
 
     private static boolean isUndisturbed(RepairRecord repair, RemoteGroup.Leader leader) {
@@ -169,7 +154,7 @@ public final class RepairSteps {
                 GroupView.of(
                         leader.peer(),
                         leader.reply(),
-                        silence,
+                        silence(),
                         peer -> group.follows(peer, leader));
         if (view.isEmpty()) {
             return Optional.of("a membership change is in progress");
@@ -202,31 +187,14 @@ public final class RepairSteps {
     }
 
     private String request(RemoteGroup.Leader leader, List<Members.Member> members) {
-        var usual = StoredPeers.change(leader.reply().getConf().orElseThrow(), members);
-        int changes = Math.addExact(leader.changes(), StoredPeers.CHANGE_STEP);
         var change =
-                SetConfigurationRequest.Arguments.newBuilder()
-                        .setMode(usual.getMode())
-                        .setServersInCurrentConf(usual.getServersInCurrentConf())
-                        .setListenersInCurrentConf(usual.getListenersInCurrentConf())
-                        .setServersInNewConf(
-                                withPriority(
-                                        usual.getPeersInNewConf(RaftPeerRole.FOLLOWER), changes))
-                        .setListenersInNewConf(
-                                withPriority(
-                                        usual.getPeersInNewConf(RaftPeerRole.LISTENER), changes))
-                        .build();
+                StoredPeers.change(
+                        leader.reply().getConf().orElseThrow(), members, StoredPeers.CHANGE_STEP);
         try {
             group.admin().change(leader.peer(), change, config.timeouts().attempt());
             return "a membership change is in progress";
         } catch (IOException e) {
             return "the leader has not changed the members yet: " + e.getMessage();
         }
-    }
-
-    private static List<RaftPeer> withPriority(List<RaftPeer> peers, int priority) {
-        return peers.stream()
-                .map(peer -> RaftPeer.newBuilder(peer).setPriority(priority).build())
-                .toList();
     }
 }

@@ -43,8 +43,6 @@ public final class ReplicatedMembers implements Members {
     /** Between looks at a new member that copies for long. */
     private static final long COPY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final RaftPeerId UNKNOWN = RaftPeerId.valueOf("unknown");
-
     /** How long a new member may take to answer; it must have been started before. */
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
 
@@ -61,15 +59,6 @@ public final class ReplicatedMembers implements Members {
      * @param known the members as this one knows them
      */
     public ReplicatedMembers(
-            GroupAdmin admin,
-            LeaderChannel leaders,
-            Supplier<List<RaftPeer>> known,
-            PeerVersions versions,
-            StoreTimeouts timeouts) {
-        this(admin, leaders, known, versions, timeouts, false);
-    }
-
-    private ReplicatedMembers(
             GroupAdmin admin,
             LeaderChannel leaders,
             Supplier<List<RaftPeer>> known,
@@ -98,17 +87,14 @@ public final class ReplicatedMembers implements Members {
 
     @Override
     public MembershipOutcome add(Candidate candidate) {
-        for (Member member : all()) {
-            if (candidate.id().equals(Optional.of(member.id()))) {
-                return new Refused(
-                        Refusal.MEMBER_EXISTS,
-                        "there is a member " + member.id() + " already; remove it first");
-            }
-            if (candidate.address().equals(member.address())) {
-                return new Refused(
-                        Refusal.ADDRESS_IN_USE,
-                        "member %s has the address %s".formatted(member.id(), member.address()));
-            }
+        // A member's process is not waiting to join, which would hide this reason.
+        Optional<Denied> clash =
+                candidate
+                        .id()
+                        .flatMap(id -> MemberChange.findNamed(all(), id))
+                        .or(() -> MemberChange.clash(all(), candidate.address()));
+        if (clash.isPresent()) {
+            return clash.get().why();
         }
         return switch (look(candidate)) {
             case JoinProbe.Waiting(var member) -> takeIn(member);
@@ -132,7 +118,7 @@ public final class ReplicatedMembers implements Members {
     }
 
     private JoinProbe look(Candidate candidate) {
-        var peer = RaftPeer.newBuilder().setId(UNKNOWN).setAddress(candidate.address()).build();
+        var peer = StoredPeers.peer("unknown", candidate.address());
         long deadline = System.nanoTime() + ANSWER_LIMIT.toNanos();
         while (true) {
             try {
@@ -148,7 +134,7 @@ public final class ReplicatedMembers implements Members {
                             "no server is waiting to join at %s; start the new member first, then add it"
                                     .formatted(candidate.address()));
                 }
-                pause(leaders.signal().changes());
+                pause(leaders.signal().changes(), RETRY_NANOS);
             }
         }
     }
@@ -183,7 +169,7 @@ public final class ReplicatedMembers implements Members {
             if (System.nanoTime() > deadline) {
                 return false;
             }
-            pause(leaders.signal().changes());
+            pause(leaders.signal().changes(), RETRY_NANOS);
         }
         return true;
     }
@@ -299,7 +285,7 @@ public final class ReplicatedMembers implements Members {
                 attempts.sent = true;
                 admin.change(
                         leader.get(),
-                        StoredPeers.change(reply.getConf().orElseThrow(), members),
+                        StoredPeers.change(reply.getConf().orElseThrow(), members, 1),
                         Duration.ofNanos(attempts.leftNanos()));
                 yield Optional.of(done(change, members, group.members()));
             }
@@ -375,10 +361,6 @@ public final class ReplicatedMembers implements Members {
                     .log("member is not responding");
             return false;
         }
-    }
-
-    private void pause(long seen) {
-        pause(seen, RETRY_NANOS);
     }
 
     private void pause(long seen, long nanos) {

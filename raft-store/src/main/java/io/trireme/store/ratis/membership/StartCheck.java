@@ -22,7 +22,7 @@ import java.util.UUID;
  * A comparison of a data directory with the running members' knowledge, before its member votes. It
  * finds faults that no checksum shows. Members that do not respond never prevent a start.
  */
-public final class StartCheck {
+public record StartCheck(String self, DataFolder folder, RemoteGroup group) {
     private static final Logger LOG = LoggerFactory.getLogger(StartCheck.class);
 
     /**
@@ -35,16 +35,6 @@ public final class StartCheck {
     private static final int ATTEMPTS_MAX = 2;
 
     private static final Duration PAUSE = Duration.ofMillis(200);
-
-    private final String self;
-    private final DataFolder folder;
-    private final RemoteGroup group;
-
-    public StartCheck(String self, DataFolder folder, RemoteGroup group) {
-        this.self = self;
-        this.folder = folder;
-        this.group = group;
-    }
 
     /**
      * Returns why the member must not run on its directory.
@@ -119,7 +109,7 @@ public final class StartCheck {
      */
     static boolean showsUnfinishedRepair(
             String self, List<RaftPeer> stored, List<RaftPeer> members) {
-        int changes = members.stream().mapToInt(RaftPeer::getPriority).max().orElse(0);
+        int changes = StoredPeers.changes(members);
         return stored.stream().allMatch(peer -> peer.getPriority() < changes)
                 && members.stream()
                         .map(StoredPeers::member)

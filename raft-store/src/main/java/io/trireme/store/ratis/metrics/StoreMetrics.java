@@ -2,6 +2,7 @@ package io.trireme.store.ratis.metrics;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.trireme.common.metrics.Buckets;
 import io.trireme.store.ratis.files.DiskSpace;
 
 import java.time.Duration;
@@ -34,15 +35,14 @@ public final class StoreMetrics {
     private final LongAdder leaderChanges = new LongAdder();
     private final LongAdder proposalsPending = new LongAdder();
     private final LongAdder proposalsFailed = new LongAdder();
-    private final DurationHistogram logSync = new DurationHistogram(DISK_BOUND_FIRST, DISK_BOUNDS);
-    private final DurationHistogram stateWrite =
-            new DurationHistogram(DISK_BOUND_FIRST, DISK_BOUNDS);
-    private final DurationHistogram proposals =
-            new DurationHistogram(TRIP_BOUND_FIRST, PROPOSAL_BOUNDS, PROPOSAL_STEPS);
-    private final SortedMap<String, DurationHistogram> roundTrips = new ConcurrentSkipListMap<>();
+    private final Buckets logSync = Buckets.ofSeconds(DISK_BOUND_FIRST, DISK_BOUNDS, 1);
+    private final Buckets stateWrite = Buckets.ofSeconds(DISK_BOUND_FIRST, DISK_BOUNDS, 1);
+    private final Buckets proposals =
+            Buckets.ofSeconds(TRIP_BOUND_FIRST, PROPOSAL_BOUNDS, PROPOSAL_STEPS);
+    private final SortedMap<String, Buckets> roundTrips = new ConcurrentSkipListMap<>();
 
     /**
-     * @param registry receives the metrics that etcd lacks, including Ratis' own
+     * @param registry receives the metrics that etcd lacks
      * @param watches the number of open watches
      * @param disk the space on the data directory's disk
      */
@@ -69,7 +69,7 @@ public final class StoreMetrics {
     }
 
     public void proposalApplied(long nanos) {
-        proposals.observe(nanos);
+        proposals.observeNanos(nanos);
     }
 
     public void proposalFailed() {
@@ -77,12 +77,12 @@ public final class StoreMetrics {
     }
 
     public void heartbeatAnswered(String peer, long nanos) {
-        roundTrip(peer).observe(nanos);
+        roundTrip(peer).observeNanos(nanos);
     }
 
-    private DurationHistogram roundTrip(String peer) {
+    private Buckets roundTrip(String peer) {
         return roundTrips.computeIfAbsent(
-                peer, _ -> new DurationHistogram(TRIP_BOUND_FIRST, TRIP_BOUNDS));
+                peer, _ -> Buckets.ofSeconds(TRIP_BOUND_FIRST, TRIP_BOUNDS, 1));
     }
 
     /** The number of leader changes that this member has seen. */
@@ -111,7 +111,7 @@ public final class StoreMetrics {
     }
 
     /** The latency of each proposal of this member that was applied. */
-    public DurationHistogram proposals() {
+    public Buckets proposals() {
         return proposals;
     }
 
@@ -120,17 +120,17 @@ public final class StoreMetrics {
     }
 
     public void logSynced(long nanos) {
-        logSync.observe(nanos);
+        logSync.observeNanos(nanos);
         logProgress.synced(nanos);
     }
 
     /** Each fsync of the Raft log. */
-    public DurationHistogram logSync() {
+    public Buckets logSync() {
         return logSync;
     }
 
     /** Each write of an entry's changes, or of a step of a compaction, into the state. */
-    public DurationHistogram stateWrite() {
+    public Buckets stateWrite() {
         return stateWrite;
     }
 
@@ -138,7 +138,7 @@ public final class StoreMetrics {
      * The time from a heartbeat to its response, by peer id. Only a leader sends heartbeats, and
      * peers that never got one are omitted.
      */
-    public SortedMap<String, DurationHistogram> roundTrips() {
+    public SortedMap<String, Buckets> roundTrips() {
         return Collections.unmodifiableSortedMap(roundTrips);
     }
 }

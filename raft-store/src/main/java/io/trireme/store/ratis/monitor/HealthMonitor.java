@@ -10,6 +10,7 @@ import io.trireme.store.health.HealthModel;
 import io.trireme.store.health.Observation;
 import io.trireme.store.health.Signal;
 import io.trireme.store.ratis.config.StoreConfig;
+import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.leader.LeaderHistory;
 import io.trireme.store.ratis.leader.LeaderLoss;
 import io.trireme.store.ratis.leader.OwnDivision;
@@ -40,7 +41,13 @@ import java.util.function.Consumer;
 public final class HealthMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
 
+    /**
+     * Each such part of a round trip allows an entry in flight. Closer ones should share an entry.
+     */
+    private static final double ENTRY_SPACING_MILLIS = 2.5;
+
     private final String self;
+    private final int depthMin;
     private final Duration heartbeatAgeMax;
     private final LogProgress log;
     private final LeaderHistory history;
@@ -55,6 +62,7 @@ public final class HealthMonitor implements AutoCloseable {
     private final HealthModel model;
 
     private volatile HealthModel.Result result;
+    private volatile long roundTripMillis;
 
     public HealthMonitor(
             StoreConfig config,
@@ -65,14 +73,16 @@ public final class HealthMonitor implements AutoCloseable {
             DifferingPeers differing) {
         this.differing = differing;
         this.self = config.self();
+        this.depthMin = config.limits().pipelineDepthMin();
         this.heartbeatAgeMax = config.timeouts().electionTimeoutMin();
         this.log = log;
         this.history = history;
         this.leaderLoss = leaderLoss;
         this.model = new HealthModel(self);
-        this.probes = new PeerProbes(config, tls, model);
+
         this.result = new HealthModel.Result(Health.initial(self), Set.of());
         this.feed = new HealthFeed(result.health());
+        this.probes = new PeerProbes(config, tls, model, feed, history::changed);
     }
 
     /** Uses a platform thread, because a stalled disk can block every virtual thread's carrier. */
@@ -81,10 +91,6 @@ public final class HealthMonitor implements AutoCloseable {
                 .daemon()
                 .name("store-" + self + "-health")
                 .start(() -> run(own, onFault));
-    }
-
-    public Health health() {
-        return feed.current();
     }
 
     public HealthFeed feed() {
@@ -97,6 +103,14 @@ public final class HealthMonitor implements AutoCloseable {
      */
     public boolean excludes(String member) {
         return result.excluded().contains(member) || differing.excludes(member);
+    }
+
+    /** How many entries may be in flight, by the round trip to a quorum (decision 0010). */
+    public int pipelineDepth() {
+        return Math.clamp(
+                (long) (roundTripMillis / ENTRY_SPACING_MILLIS),
+                depthMin,
+                StoreLimits.PIPELINE_DEPTH_MAX);
     }
 
     /** Responds to a peer's probe. */
@@ -131,9 +145,10 @@ public final class HealthMonitor implements AutoCloseable {
     private void step(RaftServer.Division division, long elapsedMillis) {
         RaftConfiguration members = division.getRaftConf();
         Observation seen = observe(division, members, elapsedMillis);
-        Health before = health();
+        Health before = feed.current();
         synchronized (model) {
             result = model.step(seen, elapsedMillis).withDiffering(differing.symptoms());
+            roundTripMillis = model.shortestRoundTripMillis(seen);
         }
         feed.publish(result.health());
         for (RaftPeer peer : GroupStatus.peers(members)) {
@@ -141,15 +156,15 @@ public final class HealthMonitor implements AutoCloseable {
                 probes.probe(peer.getId().toString(), peer.getAddress());
             }
         }
-        if (health().findOwn().isEmpty()) {
+        if (feed.current().findOwn().isEmpty()) {
             seen.leader()
                     .filter(this::excludes)
                     .map(RaftPeerId::valueOf)
                     .ifPresent(leaderLoss::depose);
         }
-        if (!before.unhealthy().keySet().equals(health().unhealthy().keySet())) {
+        if (!before.unhealthy().keySet().equals(feed.current().unhealthy().keySet())) {
             history.changed();
-            logChanges(before, health());
+            logChanges(before, feed.current());
         }
     }
 

@@ -5,8 +5,8 @@ import io.trireme.store.health.HealthModel;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.PeerClient;
-import io.trireme.store.ratis.transport.PeerProtocol;
 import io.trireme.store.ratis.transport.PeerTls;
+import io.trireme.store.watch.HealthFeed;
 
 import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.util.JavaUtils;
@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 
-import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLException;
 
 /**
  * Exchanges health reports with the other members, one probe at a time for each. Probes have their
@@ -40,6 +40,8 @@ final class PeerProbes implements AutoCloseable {
 
     private final StoreConfig config;
     private final PeerClient client;
+    private final HealthFeed feed;
+    private final PeerContacts contacts;
     private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
 
     /** By address; used by the monitor's thread alone. */
@@ -50,9 +52,19 @@ final class PeerProbes implements AutoCloseable {
 
     private volatile long probedNanos = System.nanoTime();
 
-    PeerProbes(StoreConfig config, PeerTls tls, HealthModel model) {
+    /**
+     * @param onContactChange runs when a peer begins or ceases to respond
+     */
+    PeerProbes(
+            StoreConfig config,
+            PeerTls tls,
+            HealthModel model,
+            HealthFeed feed,
+            Runnable onContactChange) {
+        this.feed = feed;
+        this.contacts = new PeerContacts(onContactChange);
         this.config = config;
-        this.client = new PeerClient(tls, PeerProtocol.messageBytesMax(config.limits()));
+        this.client = new PeerClient(tls, config);
         this.model = model;
     }
 
@@ -81,13 +93,23 @@ final class PeerProbes implements AutoCloseable {
     private void finished(String peer, long start, HealthMessage response, Throwable failure) {
         long millis = Duration.ofNanos(System.nanoTime() - start).toMillis();
         Throwable cause = failure == null ? null : JavaUtils.unwrapCompletionException(failure);
+        boolean responded = cause == null && response.sender().equals(peer);
         synchronized (model) {
-            if (cause == null && response.sender().equals(peer)) {
+            if (responded) {
+                feed.responded(peer);
                 model.probeSucceeded(peer, millis);
                 model.received(peer, response.reports());
             } else {
                 model.probeFailed(peer, !isSilence(cause));
             }
+        }
+        if (responded) {
+            contacts.responded(peer);
+        } else {
+            contacts.failed(
+                    peer,
+                    cause == null ? response.sender() + " responds" : cause.toString(),
+                    start);
         }
         inFlight.remove(peer);
     }
@@ -97,7 +119,7 @@ final class PeerProbes implements AutoCloseable {
                 || cause instanceof TimeoutIOException
                 || cause instanceof SocketTimeoutException
                 || cause instanceof NoRouteToHostException
-                || cause instanceof SSLHandshakeException
+                || cause instanceof SSLException
                 || (cause instanceof SocketException
                         && String.valueOf(cause.getMessage()).contains("unreachable"));
     }

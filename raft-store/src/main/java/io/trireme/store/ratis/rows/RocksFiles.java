@@ -2,6 +2,7 @@ package io.trireme.store.ratis.rows;
 
 import io.trireme.store.Bytes;
 import io.trireme.store.ratis.config.StoreLimits;
+import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.RocksManifest;
 import io.trireme.store.ratis.files.Snapshots;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Checks every checksum in folders of RocksDB, and changes nothing in them. */
 public final class RocksFiles implements AutoCloseable {
@@ -58,13 +58,9 @@ public final class RocksFiles implements AutoCloseable {
 
     /** A crash in the very first start leaves neither rows nor the file that names them. */
     private static boolean wasMade(Path state) throws IOException {
-        if (Files.notExists(state)) {
-            return false;
-        }
-        try (Stream<Path> files = Files.list(state)) {
-            return files.map(file -> file.getFileName().toString())
-                    .anyMatch(name -> name.equals("CURRENT") || name.endsWith(".sst"));
-        }
+        return DataFolder.list(state).stream()
+                .map(file -> file.getFileName().toString())
+                .anyMatch(name -> name.equals("CURRENT") || name.endsWith(".sst"));
     }
 
     private Optional<TermIndex> check(String what, Path folder) {

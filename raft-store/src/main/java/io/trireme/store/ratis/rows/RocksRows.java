@@ -1,5 +1,6 @@
 package io.trireme.store.ratis.rows;
 
+import io.trireme.common.io.Durable;
 import io.trireme.store.Bytes;
 import io.trireme.store.core.Invariant;
 import io.trireme.store.core.PendingRows;
@@ -150,7 +151,7 @@ public final class RocksRows implements Rows, AutoCloseable {
 
     /** Syncs the rename first, or a power cut could bring the rows back with files missing. */
     private void deleteDiscarded() throws IOException {
-        DataFolder.sync(folder.getParent());
+        Durable.sync(folder.getParent());
         DataFolder.deleteTree(discarded());
     }
 

@@ -1,5 +1,6 @@
 package io.trireme.store.ratis.rpc;
 
+import io.trireme.store.ratis.leader.OwnDivision;
 import io.trireme.store.ratis.log.StoreLog;
 
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -46,7 +47,7 @@ final class AppendGuard {
     CompletableFuture<AppendEntriesReplyProto> appendEntries(AppendEntriesRequestProto request)
             throws IOException {
         RaftServer.Division division =
-                RunningDivision.require(
+                OwnDivision.requireRunning(
                         server,
                         ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
         if (request.getEntriesCount() == 0) {

@@ -3,16 +3,17 @@ package io.trireme.store.ratis.rpc;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import java.util.EnumSet;
 import java.util.Optional;
-import java.util.Set;
+import java.util.OptionalLong;
+import java.util.function.IntSupplier;
 
 /**
  * What a leader sends to one follower next, and when; pure. Times are nanoseconds of one clock.
  *
- * <p>One message with entries is under way at a time: what comes meanwhile goes together as the
- * next. One heartbeat may be under way beside it, so that a follower with a slow disk is still
- * heard. After a failure there are only heartbeats until one is answered.
+ * <p>Where round trips are short, one message with entries is under way at a time: what comes
+ * meanwhile goes together as the next. Otherwise further ones go ahead of the responses, until one
+ * is rejected or fails. One heartbeat may be under way beside them, so that a follower with a slow
+ * disk is still heard. After a failure there are only heartbeats until one is answered.
  */
 final class AppendSchedule {
     /** A follower that is down is tried so often, and so found soon when it is back. */
@@ -31,7 +32,16 @@ final class AppendSchedule {
     }
 
     private final long heartbeatNanos;
-    private final Set<Send> underWay = EnumSet.noneOf(Send.class);
+    private final IntSupplier depth;
+    private int entriesUnderWay;
+    private boolean heartbeatUnderWay;
+
+    /** The first entry of a message that may go ahead; empty while none may. */
+    private OptionalLong ahead = OptionalLong.empty();
+
+    /** Whether the messages under way may follow one that the follower lacks. */
+    private boolean broken;
+
     private long sentAt;
     private long pausedUntil;
     private boolean heartbeatWanted = true;
@@ -40,7 +50,11 @@ final class AppendSchedule {
     private long entriesPausedUntil;
     private long entriesPauseNanos = RETRY_NANOS;
 
-    AppendSchedule(long heartbeatNanos, long now) {
+    /**
+     * @param depth how many messages with entries may be under way
+     */
+    AppendSchedule(long heartbeatNanos, IntSupplier depth, long now) {
+        this.depth = depth;
         this.heartbeatNanos = heartbeatNanos;
         this.sentAt = now;
         this.pausedUntil = now;
@@ -48,22 +62,22 @@ final class AppendSchedule {
     }
 
     /**
-     * @param lacksEntries whether the leader's log reaches further than the follower's
+     * @param next the first entry that the follower has not acknowledged
+     * @param logEnd the index of the leader's next entry
      */
-    Optional<Send> due(boolean lacksEntries, long now) {
+    Optional<Send> due(long next, long logEnd, long now) {
         if (now - pausedUntil < 0) {
             return Optional.empty();
         }
-        if (lacksEntries
-                && !probing
-                && !underWay.contains(Send.ENTRIES)
-                && now - entriesPausedUntil >= 0) {
+        boolean lacksEntries =
+                entriesUnderWay == 0
+                        ? next < logEnd
+                        : entriesUnderWay < depth.getAsInt() && findAhead().orElse(logEnd) < logEnd;
+        if (lacksEntries && !probing && now - entriesPausedUntil >= 0) {
             return Optional.of(Send.ENTRIES);
         }
         boolean beats = heartbeatWanted || probing || now - sentAt >= heartbeatNanos;
-        return beats && !underWay.contains(Send.HEARTBEAT)
-                ? Optional.of(Send.HEARTBEAT)
-                : Optional.empty();
+        return beats && !heartbeatUnderWay ? Optional.of(Send.HEARTBEAT) : Optional.empty();
     }
 
     /** When nothing is due: how long until it is time to look again. */
@@ -75,8 +89,26 @@ final class AppendSchedule {
         return left > 0 ? left : heartbeatNanos;
     }
 
-    boolean isUnderWay(Send message) {
-        return underWay.contains(message);
+    boolean hasEntriesUnderWay() {
+        return entriesUnderWay > 0;
+    }
+
+    /** Where the next message begins if that is behind others under way. */
+    OptionalLong findAhead() {
+        return entriesUnderWay == 0 || broken ? OptionalLong.empty() : ahead;
+    }
+
+    /** The last message has left, so another may follow it. */
+    void mayContinueAt(long index) {
+        ahead = OptionalLong.of(index);
+    }
+
+    private void ended(Send message, boolean accepted) {
+        if (message == Send.HEARTBEAT) {
+            heartbeatUnderWay = false;
+        } else {
+            broken = --entriesUnderWay > 0 && (broken || !accepted);
+        }
     }
 
     /** A message is to go soon, whether there are entries or not. */
@@ -85,14 +117,19 @@ final class AppendSchedule {
     }
 
     void sent(Send message, long now) {
-        underWay.add(message);
+        if (message == Send.HEARTBEAT) {
+            heartbeatUnderWay = true;
+        } else {
+            entriesUnderWay++;
+            ahead = OptionalLong.empty();
+        }
         sentAt = now;
         heartbeatWanted = false;
     }
 
     /** A heartbeat that was wanted meanwhile is forgotten: the answer tells if it still is. */
     void accepted(Send message) {
-        underWay.remove(message);
+        ended(message, true);
         probing = false;
         heartbeatWanted = false;
         if (message == Send.ENTRIES) {
@@ -103,7 +140,7 @@ final class AppendSchedule {
 
     /** The follower answered that the message does not fit its log. */
     void rejected(Send message, long now) {
-        underWay.remove(message);
+        ended(message, false);
         probing = false;
         if (rejections < QUICK_REJECTIONS) {
             rejections++;
@@ -113,10 +150,11 @@ final class AppendSchedule {
     }
 
     void failed(Send message, long now) {
-        underWay.remove(message);
+        ended(message, false);
         probing = true;
         pausedUntil = now + RETRY_NANOS;
-        if (message == Send.ENTRIES) {
+        // Messages that fail together count once.
+        if (message == Send.ENTRIES && entriesUnderWay == 0) {
             entriesPausedUntil = now + entriesPauseNanos;
             entriesPauseNanos = Math.min(2 * entriesPauseNanos, ENTRIES_RETRY_NANOS_MAX);
         }

@@ -5,6 +5,7 @@ import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.config.StoreTimeouts;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.files.StoredPeers;
 import io.trireme.store.ratis.transport.PeerProtocol;
 
 import org.apache.ratis.RaftConfigKeys;
@@ -66,10 +67,7 @@ public final class RaftSettings {
     }
 
     private static RaftPeer peer(String id, InetSocketAddress address) {
-        return RaftPeer.newBuilder()
-                .setId(id)
-                .setAddress(address.getHostString() + ":" + address.getPort())
-                .build();
+        return StoredPeers.peer(id, address.getHostString() + ":" + address.getPort());
     }
 
     public static RaftProperties properties(StoreConfig config, DataFolder folder) {
@@ -80,7 +78,7 @@ public final class RaftSettings {
         setTimes(properties, config.timeouts());
         setLog(properties, config.limits());
         setSnapshots(properties, config.limits());
-        setReads(properties);
+
         return properties;
     }
 
@@ -120,7 +118,9 @@ public final class RaftSettings {
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(8 * MEBI));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, entry);
-        RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf(32 * MEBI));
+        RaftServerConfigKeys.Write.setByteLimit(
+                properties,
+                SizeInBytes.valueOf(2L * StoreLimits.PIPELINE_DEPTH_MAX * entry.getSize()));
         RaftServerConfigKeys.Write.setElementLimit(properties, 1_024);
     }
 
@@ -140,15 +140,6 @@ public final class RaftSettings {
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
                 properties, SizeInBytes.valueOf(PeerProtocol.SNAPSHOT_CHUNK_BYTES));
-    }
-
-    /**
-     * Our own reads do not use Ratis' read path; should anything do, it must not be the default.
-     */
-    private static void setReads(RaftProperties properties) {
-        RaftServerConfigKeys.Read.setOption(
-                properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
-        RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, true);
     }
 
     private static TimeDuration millis(long millis) {

@@ -2,7 +2,6 @@ package io.trireme.store.ratis.rpc;
 
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.ratis.config.StoreConfig;
-import io.trireme.store.ratis.files.MemberStartException;
 import io.trireme.store.ratis.history.HistoryGuard;
 import io.trireme.store.ratis.leader.Followers;
 import io.trireme.store.ratis.leader.GroupCommit;
@@ -22,8 +21,6 @@ import org.apache.ratis.conf.Parameters;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-
-import javax.net.ssl.SSLException;
 
 /**
  * The parts of a member that have to do with calls of other members, or to them. Ratis makes its
@@ -51,7 +48,7 @@ public record RpcParts(
 
     /**
      * @param founder whether the member founded its cluster
-     * @throws MemberStartException if the files for TLS cannot be used
+     * @throws io.trireme.store.ratis.files.MemberStartException if the files for TLS cannot be used
      */
     public static RpcParts of(
             StoreConfig config,
@@ -61,10 +58,18 @@ public record RpcParts(
             HistoryGuard histories) {
         var signal = new LeaderSignal();
         var history = new LeaderHistory();
-        PeerTls tls = readTls(config);
-        var peers = new PeerClient(tls, PeerProtocol.messageBytesMax(config.limits()));
+        PeerTls tls = PeerTls.read(config);
+        var peers = new PeerClient(tls, config);
         var versions = new PeerVersions(config, peers, version, founder);
         var leaderLoss = new LeaderLoss(config, signal, history);
+        var monitor =
+                new HealthMonitor(
+                        config,
+                        tls,
+                        metrics.logProgress(),
+                        history,
+                        leaderLoss,
+                        histories.differing());
         return new RpcParts(
                 config,
                 tls,
@@ -75,32 +80,16 @@ public record RpcParts(
                 new GroupCommit(
                         PeerProtocol.groupId(config),
                         config.limits(),
-                        config.timeouts().attempt().toMillis()),
-                new MemberChangeGuard(versions::requireFitting),
+                        monitor::pipelineDepth,
+                        config.timeouts()),
+                new MemberChangeGuard(versions),
                 versions,
                 new PeerReports(config, tls, version),
                 history,
-                new HealthMonitor(
-                        config,
-                        tls,
-                        metrics.logProgress(),
-                        history,
-                        leaderLoss,
-                        histories.differing()),
+                monitor,
                 histories,
                 new AtomicBoolean(),
                 metrics);
-    }
-
-    private static PeerTls readTls(StoreConfig config) {
-        try {
-            return PeerTls.read(config.tls());
-        } catch (SSLException e) {
-            throw new MemberStartException(
-                    "member %s cannot use its certificate: %s"
-                            .formatted(config.self(), e.getMessage()),
-                    e);
-        }
     }
 
     public Parameters parameters() {

@@ -2,10 +2,10 @@ package io.trireme.store.ratis.rpc;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.trireme.store.Bytes;
 import io.trireme.store.ratis.history.HistoryGuard;
-import io.trireme.store.ratis.leader.DivisionStandings;
 import io.trireme.store.ratis.leader.LeaderHistory;
+import io.trireme.store.ratis.leader.OwnDivision;
+import io.trireme.store.ratis.leader.ReadIndexResponse;
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.PeerProtocol;
 import io.trireme.store.ratis.transport.Routes;
@@ -60,7 +60,7 @@ final class ServedCalls {
                 .add(Calls.INSTALL_SNAPSHOT, this::installSnapshot)
                 .add(Calls.START_ELECTION, this::startElection)
                 .add(Calls.PROPOSE, request -> parts.commits().serve(server, request))
-                .add(Calls.STANDING, this::standing)
+                .add(ReadIndexResponse.CALL, this::standing)
                 .add(Calls.VERSION, member -> completedFuture(parts.versions().report(member)))
                 .add(Calls.REPORT, request -> completedFuture(parts.reports().report(request)))
                 .add(Calls.HEALTH, request -> completedFuture(parts.monitor().respond(request)))
@@ -103,7 +103,8 @@ final class ServedCalls {
                 new HistoryGuard.Offer(RaftPeerId.valueOf(head.getRequestorId()), term, entries);
         RaftGroupId group = ProtoUtils.toRaftGroupId(head.getRaftGroupId());
         parts.histories()
-                .requireContinuation(parts.peers(), RunningDivision.require(server, group), offer);
+                .requireContinuation(
+                        parts.peers(), OwnDivision.requireRunning(server, group), offer);
     }
 
     /**
@@ -145,11 +146,16 @@ final class ServedCalls {
         return completedFuture(snapshots.receive(chunk));
     }
 
-    private CompletableFuture<Bytes> standing(RaftRpcRequestProto request) throws IOException {
+    /** A leader sees to it that the asker can read as far as the response says. */
+    private CompletableFuture<ReadIndexResponse> standing(RaftRpcRequestProto request)
+            throws IOException {
+        requireAddressee(request);
         RaftGroupId group = ProtoUtils.toRaftGroupId(request.getRaftGroupId());
-        return completedFuture(
-                DivisionStandings.answer(
-                        RunningDivision.require(addressee(request), group), parts.followers()));
+        var standing = ReadIndexResponse.of(OwnDivision.requireRunning(server, group));
+        if (standing.leads()) {
+            parts.followers().announceRead(standing.committed());
+        }
+        return completedFuture(standing);
     }
 
     /**
@@ -165,13 +171,8 @@ final class ServedCalls {
 
     private CompletableFuture<GroupInfoReply> describe(GroupInfoRequest request)
             throws IOException {
-        RunningDivision.require(server, request.getRaftGroupId());
+        OwnDivision.requireRunning(server, request.getRaftGroupId());
         return server.getGroupInfoAsync(request);
-    }
-
-    private RaftServer addressee(RaftRpcRequestProto request) throws IOException {
-        requireAddressee(request);
-        return server;
     }
 
     /** A member that has another's old address must not be counted for both. */

@@ -1,6 +1,6 @@
 package io.trireme.store.ratis.rpc;
 
-import io.trireme.store.ratis.leader.RatisInternals;
+import io.trireme.store.ratis.reflect.PrivateMember;
 
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
@@ -23,7 +23,7 @@ final class Staging {
         if (leader.isFollowerBootstrapping(follower) && isMember(division, follower)) {
             // Under it Ratis looks at its newcomers, and insists that they stay so meanwhile.
             synchronized (division) {
-                RatisInternals.markCaughtUp(follower);
+                PrivateMember.CATCH_UP.call(follower);
             }
         }
     }

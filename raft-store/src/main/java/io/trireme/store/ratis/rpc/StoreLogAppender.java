@@ -29,7 +29,9 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 
@@ -51,6 +53,9 @@ final class StoreLogAppender extends LogAppenderBase {
 
     private static final Duration CHECKPOINT_LIMIT = Duration.ofSeconds(10);
 
+    /** Each message has its own connection, so a small one would overtake a larger one. */
+    private static final int PIPELINED_BYTES_MAX = 64 << 10;
+
     private final RpcParts parts;
     private final SnapshotTransfer transfer;
     private final Semaphore wakeups = new Semaphore(0);
@@ -58,16 +63,22 @@ final class StoreLogAppender extends LogAppenderBase {
     /** Its monitor also guards changes of the follower's next index. */
     private final AppendSchedule schedule;
 
-    private volatile Future<?> lastEntries = CompletableFuture.completedFuture(null);
+    private final Set<Future<?>> entriesUnderWay = ConcurrentHashMap.newKeySet();
 
     /** Whether the follower has this history. After a failure it may be another process. */
     private volatile boolean compared;
 
-    /** A message under way, without its entries. */
-    private record Sent(Send kind, long previousIndex, long firstIndex, Timestamp at) {
-        static Sent of(Send kind, AppendEntriesRequestProto request) {
+    /**
+     * A message under way, without its entries.
+     *
+     * @param ahead whether it has left before the response to earlier entries
+     */
+    private record Sent(
+            Send kind, boolean ahead, long previousIndex, long firstIndex, Timestamp at) {
+        static Sent of(Send kind, boolean ahead, AppendEntriesRequestProto request) {
             return new Sent(
                     kind,
+                    ahead,
                     request.hasPreviousLog()
                             ? request.getPreviousLog().getIndex()
                             : RaftLog.INVALID_LOG_INDEX,
@@ -92,6 +103,7 @@ final class StoreLogAppender extends LogAppenderBase {
                 new AppendSchedule(
                         parts.config().timeouts().electionTimeoutMin().toNanos()
                                 / HEARTBEATS_PER_ELECTION_TIMEOUT,
+                        parts.monitor()::pipelineDepth,
                         System.nanoTime());
     }
 
@@ -116,23 +128,27 @@ final class StoreLogAppender extends LogAppenderBase {
     /** Any thread may call this: the schedule gives each message to one of them. */
     private boolean sendDue(long logEnd, long now) {
         Optional<Send> due;
+        OptionalLong ahead;
         synchronized (schedule) {
-            due = schedule.due(getFollower().getNextIndex() < logEnd, now);
+            due = schedule.due(getFollower().getNextIndex(), logEnd, now);
+            ahead = schedule.findAhead();
             due.ifPresent(kind -> schedule.sent(kind, now));
         }
-        due.ifPresent(this::send);
+        due.ifPresent(kind -> send(kind, kind == Send.ENTRIES ? ahead : OptionalLong.empty()));
         return due.isPresent();
     }
 
-    private void send(Send kind) {
+    private void send(Send kind, OptionalLong ahead) {
         try {
-            if (kind == Send.ENTRIES && (!compared || shouldInstallSnapshot() != null)) {
+            if (kind == Send.ENTRIES
+                    && ahead.isEmpty()
+                    && (!compared || shouldInstallSnapshot() != null)) {
                 Thread.ofPlatform()
                         .daemon()
                         .name("store-catch-up-" + getFollowerId())
                         .start(this::compareAndSend);
             } else {
-                append(kind);
+                append(kind, ahead);
             }
         } catch (IOException | RuntimeException | Error e) {
             // Ratis would make another appender, and take its follower for a new member. On another
@@ -162,7 +178,7 @@ final class StoreLogAppender extends LogAppenderBase {
             if (shouldInstallSnapshot() != null) {
                 install();
             } else {
-                append(Send.ENTRIES);
+                append(Send.ENTRIES, OptionalLong.empty());
             }
         } catch (IOException | RuntimeException | Error e) {
             // An error too: the follower would otherwise never get entries again.
@@ -180,14 +196,15 @@ final class StoreLogAppender extends LogAppenderBase {
         failed(kind, cause);
     }
 
-    private void append(Send kind) throws IOException {
+    private void append(Send kind, OptionalLong ahead) throws IOException {
         boolean heartbeat = kind == Send.HEARTBEAT;
-        AppendEntriesRequestProto request = request(heartbeat);
+        AppendEntriesRequestProto request =
+                request(heartbeat, ahead.orElse(getFollower().getNextIndex()));
         // Entries that were read after this member was deposed may be those of its successor.
         if (!isRunning()) {
             return;
         }
-        var sent = Sent.of(kind, request);
+        var sent = Sent.of(kind, ahead.isPresent(), request);
         getFollower().updateLastRpcSendTime(heartbeat);
         var answer =
                 parts.peers()
@@ -199,13 +216,26 @@ final class StoreLogAppender extends LogAppenderBase {
                                         ? parts.config().timeouts().electionTimeoutMax()
                                         : WRITE_LIMIT);
         if (!heartbeat) {
-            lastEntries = answer;
+            entriesUnderWay.add(answer);
+            pipelineBehind(request);
         }
-        var _ = answer.whenComplete((reply, failure) -> ended(sent, reply, failure));
+        var _ =
+                answer.whenComplete((reply, failure) -> {
+                    entriesUnderWay.remove(answer);
+                    ended(sent, reply, failure);
+                });
     }
 
-    private AppendEntriesRequestProto request(boolean heartbeat) throws IOException {
-        long next = getFollower().getNextIndex();
+    private void pipelineBehind(AppendEntriesRequestProto request) {
+        if (compared && request.getSerializedSize() <= PIPELINED_BYTES_MAX) {
+            synchronized (schedule) {
+                schedule.mayContinueAt(request.getEntriesList().getLast().getIndex() + 1);
+            }
+            wakeIfDue(getRaftLog().getNextIndex());
+        }
+    }
+
+    private AppendEntriesRequestProto request(boolean heartbeat, long next) throws IOException {
         TermIndex previous = getPrevious(next);
         List<LogEntryProto> entries = List.of();
         if (!heartbeat) {
@@ -301,9 +331,11 @@ final class StoreLogAppender extends LogAppenderBase {
         FollowerInfo follower = getFollower();
         synchronized (schedule) {
             boolean overtaken =
-                    sent.kind() == Send.HEARTBEAT
-                            && (schedule.isUnderWay(Send.ENTRIES)
-                                    || sent.previousIndex() + 1 != follower.getNextIndex());
+                    sent.ahead()
+                            || (sent.kind() == Send.HEARTBEAT
+                                    && (schedule.hasEntriesUnderWay()
+                                            || sent.previousIndex() + 1
+                                                    != follower.getNextIndex()));
             schedule.rejected(sent.kind(), System.nanoTime());
             if (!overtaken) {
                 if (asked == 0 && follower.getMatchIndex() > 0) {
@@ -320,12 +352,12 @@ final class StoreLogAppender extends LogAppenderBase {
 
     private void failed(Send kind, Throwable cause) {
         compared = false;
-        parts.followers().failed(getFollowerId(), cause);
+        LOG.atDebug().addKeyValue("peer", getFollowerId()).setCause(cause).log("a message failed");
         synchronized (schedule) {
             schedule.failed(kind, System.nanoTime());
         }
         // After a partition TCP would send them again only much later than a new connection does.
-        lastEntries.cancel(false);
+        entriesUnderWay.forEach(message -> message.cancel(false));
         if (kind == Send.HEARTBEAT) {
             transfer.heartbeatFailed();
         }
@@ -351,13 +383,15 @@ final class StoreLogAppender extends LogAppenderBase {
         long logEnd = getRaftLog().getNextIndex();
         if (keepsUp(logEnd) && maySendOnThisThread()) {
             sendDue(logEnd, System.nanoTime());
-            return;
+        } else {
+            wakeIfDue(logEnd);
         }
+    }
+
+    private void wakeIfDue(long logEnd) {
         boolean due;
         synchronized (schedule) {
-            due =
-                    schedule.due(getFollower().getNextIndex() < logEnd, System.nanoTime())
-                            .isPresent();
+            due = schedule.due(getFollower().getNextIndex(), logEnd, System.nanoTime()).isPresent();
         }
         if (due) {
             wakeups.release();

@@ -8,7 +8,6 @@ import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.rows.Applied;
-import io.trireme.store.ratis.rows.Pace;
 import io.trireme.store.ratis.rows.RocksRows;
 
 import org.apache.ratis.server.protocol.TermIndex;
@@ -27,6 +26,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
@@ -40,7 +40,7 @@ import java.util.function.Consumer;
 final class BackgroundWork implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundWork.class);
     private static final int STEP_CHANGES = 512;
-    private static final int STEP_REST = 1;
+
     private static final long CLOSE_SECONDS_MAX = 30;
 
     private final LocalState state;
@@ -184,13 +184,13 @@ final class BackgroundWork implements AutoCloseable {
 
     /** A checkpoint that is due goes between two steps: else the log would grow on. */
     private void deleteInSteps() {
-        var pace = new Pace(STEP_REST);
+
         while (!thread.isShutdown()) {
             if (!checkpointing.isDone()) {
                 deleteCompacted();
                 return;
             }
-            pace.nextStep();
+            long begun = System.nanoTime();
             // Between the parts of an entry a view would not show what the last step did.
             try (var _ = state.rows().requireWhole();
                     RowView view = state.rows().view()) {
@@ -202,7 +202,13 @@ final class BackgroundWork implements AutoCloseable {
                 // Under the view's lock: the rows cannot be replaced between plan and write.
                 state.write(step.get());
             }
+            rest(System.nanoTime() - begun);
         }
+    }
+
+    /** Leaves processors and disk to the clients for as long as a step has taken. */
+    private static void rest(long nanos) {
+        LockSupport.parkNanos(nanos);
     }
 
     private void run(Runnable task) {

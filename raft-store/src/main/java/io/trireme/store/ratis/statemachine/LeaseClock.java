@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
@@ -19,7 +18,6 @@ import java.util.function.LongSupplier;
  */
 public final class LeaseClock {
     private final LongSupplier nanoTime;
-    private final ReentrantLock lock = new ReentrantLock();
     private final TreeMap<LeaseId, Running> leases = new TreeMap<>();
 
     private record Running(Lease lease, long endNanos) {}
@@ -29,14 +27,10 @@ public final class LeaseClock {
     }
 
     /** The leases of rows that this member did not apply one by one. */
-    public void restart(List<Lease> all) {
-        lock.lock();
-        try {
-            leases.clear();
-            all.forEach(this::put);
-        } finally {
-            lock.unlock();
-        }
+    public synchronized void restart(List<Lease> all) {
+
+        leases.clear();
+        all.forEach(this::put);
     }
 
     /**
@@ -44,17 +38,13 @@ public final class LeaseClock {
      *
      * @param lease the lease after it, if it did not end
      */
-    public void applied(LeaseChange change, Optional<Lease> lease) {
-        lock.lock();
-        try {
-            Running before = leases.remove(change.id());
-            if (lease.isPresent() && before != null && !change.begins()) {
-                leases.put(change.id(), new Running(lease.get(), before.endNanos()));
-            } else {
-                lease.ifPresent(this::put);
-            }
-        } finally {
-            lock.unlock();
+    public synchronized void applied(LeaseChange change, Optional<Lease> lease) {
+
+        Running before = leases.remove(change.id());
+        if (lease.isPresent() && before != null && !change.begins()) {
+            leases.put(change.id(), new Running(lease.get(), before.endNanos()));
+        } else {
+            lease.ifPresent(this::put);
         }
     }
 
@@ -66,64 +56,47 @@ public final class LeaseClock {
     }
 
     /** At most so many of the leases whose time is over, the earliest first. */
-    public List<Lease> over(int max) {
+    public synchronized List<Lease> over(int max) {
         long now = nanoTime.getAsLong();
-        lock.lock();
-        try {
-            return leases.values().stream()
-                    .filter(running -> running.endNanos() - now <= 0)
-                    .sorted((a, b) -> Long.compare(a.endNanos() - now, b.endNanos() - now))
-                    .limit(max)
-                    .map(Running::lease)
-                    .toList();
-        } finally {
-            lock.unlock();
-        }
+
+        return leases.values().stream()
+                .filter(running -> running.endNanos() - now <= 0)
+                .sorted((a, b) -> Long.compare(a.endNanos() - now, b.endNanos() - now))
+                .limit(max)
+                .map(Running::lease)
+                .toList();
     }
 
     /** Whole seconds that a lease still lasts, rounded up; zero if its time is over. */
-    public long remainingSeconds(LeaseId id) {
+    public synchronized long remainingSeconds(LeaseId id) {
         long now = nanoTime.getAsLong();
-        lock.lock();
-        try {
-            Running running = leases.get(id);
-            return running == null ? 0 : secondsUp(running.endNanos() - now);
-        } finally {
-            lock.unlock();
-        }
+
+        Running running = leases.get(id);
+        return running == null ? 0 : secondsUp(running.endNanos() - now);
     }
 
     /** Leases that lost more than a given part of their time since the state last noted it. */
-    public List<Lease> unnoted(long secondsMin) {
+    public synchronized List<Lease> unnoted(long secondsMin) {
         long now = nanoTime.getAsLong();
         List<Lease> found = new ArrayList<>();
-        lock.lock();
-        try {
-            for (Running running : leases.values()) {
-                long remaining = secondsUp(running.endNanos() - now);
-                if (remaining > 0 && running.lease().remainingSeconds() - remaining >= secondsMin) {
-                    found.add(running.lease().withRemaining(remaining));
-                }
+
+        for (Running running : leases.values()) {
+            long remaining = secondsUp(running.endNanos() - now);
+            if (remaining > 0 && running.lease().remainingSeconds() - remaining >= secondsMin) {
+                found.add(running.lease().withRemaining(remaining));
             }
-            return found;
-        } finally {
-            lock.unlock();
         }
+        return found;
     }
 
     private static long secondsUp(long nanos) {
-        long second = TimeUnit.SECONDS.toNanos(1);
-        return nanos <= 0 ? 0 : (nanos + second - 1) / second;
+        return Math.ceilDiv(Math.max(0, nanos), TimeUnit.SECONDS.toNanos(1));
     }
 
     /** Whether a lease is over, or will be within a time. */
-    public boolean anyEndsWithin(Duration time) {
+    public synchronized boolean anyEndsWithin(Duration time) {
         long then = nanoTime.getAsLong() + time.toNanos();
-        lock.lock();
-        try {
-            return leases.values().stream().anyMatch(running -> running.endNanos() - then <= 0);
-        } finally {
-            lock.unlock();
-        }
+
+        return leases.values().stream().anyMatch(running -> running.endNanos() - then <= 0);
     }
 }

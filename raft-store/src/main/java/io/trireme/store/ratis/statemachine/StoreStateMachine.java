@@ -1,5 +1,6 @@
 package io.trireme.store.ratis.statemachine;
 
+import io.trireme.common.io.Durable;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.core.Entry;
 import io.trireme.store.core.EntryReply;
@@ -12,7 +13,6 @@ import io.trireme.store.core.StateHead;
 import io.trireme.store.core.StateTransition;
 import io.trireme.store.core.VersionRow;
 import io.trireme.store.ratis.config.StoreConfig;
-import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.MemberRecord.Mark;
 import io.trireme.store.ratis.files.MemberRemovedException;
 import io.trireme.store.ratis.files.ReceivedSnapshot;
@@ -71,6 +71,7 @@ public final class StoreStateMachine extends BaseStateMachine {
     private final Followers followers;
     private final Consumer<Throwable> onFault;
     private final Runnable onLeaderChange;
+    private final Runnable onStop;
     private final Snapshots snapshots = new Snapshots();
     private final BackgroundWork background;
     private volatile RaftStorage storage;
@@ -81,6 +82,7 @@ public final class StoreStateMachine extends BaseStateMachine {
             LocalState state,
             Followers followers,
             Runnable onLeaderChange,
+            Runnable onStop,
             Consumer<Throwable> onFault) {
         this.self = config.self();
         this.rows = state.rows();
@@ -89,6 +91,7 @@ public final class StoreStateMachine extends BaseStateMachine {
         this.followers = followers;
         this.onFault = onFault;
         this.onLeaderChange = onLeaderChange;
+        this.onStop = onStop;
         this.background = BackgroundWork.open(config, state, snapshots, onFault);
     }
 
@@ -185,7 +188,7 @@ public final class StoreStateMachine extends BaseStateMachine {
         }
         try {
             List<EntryReply> replies = apply(entry, proto.getStateMachineLogEntry());
-            return CompletableFuture.completedFuture(Replies.of(replies));
+            return CompletableFuture.completedFuture(new Replies(replies));
         } catch (RuntimeException | Error e) {
             // A member that failed alone must not go on: it would differ for ever.
             LOG.atError().addKeyValue("entry", entry).setCause(e).log("an entry cannot be applied");
@@ -255,7 +258,7 @@ public final class StoreStateMachine extends BaseStateMachine {
             long term, long index, RaftConfigurationProto configuration) {
         try {
             // Ratis has just stored the members by a rename.
-            DataFolder.sync(storage.getStorageDir().getCurrentDir().toPath());
+            Durable.sync(storage.getStorageDir().getCurrentDir().toPath());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot sync the list of members", e);
         }
@@ -329,7 +332,7 @@ public final class StoreStateMachine extends BaseStateMachine {
     public void pause() {
         try {
             Path received = ReceivedSnapshot.checkpoint(storage);
-            StoreLog.of(division).prepareFor(Snapshots.entryOf(received));
+            StoreLog.of(division).makeRoomFor(Snapshots.entryOf(received));
             ReceivedSnapshot.install(storage, received);
         } catch (IOException e) {
             var fault = new UncheckedIOException("cannot sync a received snapshot", e);
@@ -361,6 +364,7 @@ public final class StoreStateMachine extends BaseStateMachine {
 
     @Override
     public void close() throws IOException {
+        onStop.run();
         background.close();
         super.close();
     }

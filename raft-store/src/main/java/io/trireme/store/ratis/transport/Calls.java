@@ -35,14 +35,16 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 import java.io.IOException;
+import java.util.function.Function;
 
 /** All that members ask of each other, in Ratis' own messages where it has some. */
 public final class Calls {
+    private static final Codec<Bytes> BYTES = Codec.of(Bytes::array, Bytes::wrap);
     private static final Codec<RaftClientReply> CLIENT_REPLY =
-            proto(RaftClientReplyProto.parser())
-                    .map(
-                            ClientProtoUtils::toRaftClientReplyProto,
-                            ClientProtoUtils::toRaftClientReply);
+            proto(
+                    RaftClientReplyProto.parser(),
+                    ClientProtoUtils::toRaftClientReplyProto,
+                    ClientProtoUtils::toRaftClientReply);
 
     public static final Call<AppendEntriesRequestProto, AppendEntriesReplyProto> APPEND_ENTRIES =
             new Call<>(
@@ -74,69 +76,67 @@ public final class Calls {
     public static final Call<RaftClientRequest, RaftClientReply> PROPOSE =
             new Call<>(
                     5,
-                    proto(RaftClientRequestProto.parser())
-                            .map(
-                                    ClientProtoUtils::toRaftClientRequestProto,
-                                    ClientProtoUtils::toRaftClientRequest),
+                    proto(
+                            RaftClientRequestProto.parser(),
+                            ClientProtoUtils::toRaftClientRequestProto,
+                            ClientProtoUtils::toRaftClientRequest),
                     CLIENT_REPLY);
 
     /** A member's term and role, for a linearizable read (decision 0019). */
     public static final Call<RaftRpcRequestProto, Bytes> STANDING =
-            new Call<>(6, proto(RaftRpcRequestProto.parser()), Codec.of(Bytes::array, Bytes::wrap));
+            new Call<>(6, proto(RaftRpcRequestProto.parser()), BYTES);
 
     public static final Call<GroupListRequest, GroupListReply> LIST_GROUPS =
             new Call<>(
                     7,
-                    proto(GroupListRequestProto.parser())
-                            .map(
-                                    ClientProtoUtils::toGroupListRequestProto,
-                                    ClientProtoUtils::toGroupListRequest),
-                    proto(GroupListReplyProto.parser())
-                            .map(
-                                    ClientProtoUtils::toGroupListReplyProto,
-                                    ClientProtoUtils::toGroupListReply));
+                    proto(
+                            GroupListRequestProto.parser(),
+                            ClientProtoUtils::toGroupListRequestProto,
+                            ClientProtoUtils::toGroupListRequest),
+                    proto(
+                            GroupListReplyProto.parser(),
+                            ClientProtoUtils::toGroupListReplyProto,
+                            ClientProtoUtils::toGroupListReply));
 
     public static final Call<GroupInfoRequest, GroupInfoReply> DESCRIBE_GROUP =
             new Call<>(
                     8,
-                    proto(GroupInfoRequestProto.parser())
-                            .map(
-                                    ClientProtoUtils::toGroupInfoRequestProto,
-                                    ClientProtoUtils::toGroupInfoRequest),
-                    proto(GroupInfoReplyProto.parser())
-                            .map(
-                                    ClientProtoUtils::toGroupInfoReplyProto,
-                                    ClientProtoUtils::toGroupInfoReply));
+                    proto(
+                            GroupInfoRequestProto.parser(),
+                            ClientProtoUtils::toGroupInfoRequestProto,
+                            ClientProtoUtils::toGroupInfoRequest),
+                    proto(
+                            GroupInfoReplyProto.parser(),
+                            ClientProtoUtils::toGroupInfoReplyProto,
+                            ClientProtoUtils::toGroupInfoReply));
 
     public static final Call<SetConfigurationRequest, RaftClientReply> CHANGE_MEMBERS =
             new Call<>(
                     9,
-                    proto(SetConfigurationRequestProto.parser())
-                            .map(
-                                    ClientProtoUtils::toSetConfigurationRequestProto,
-                                    ClientProtoUtils::toSetConfigurationRequest),
+                    proto(
+                            SetConfigurationRequestProto.parser(),
+                            ClientProtoUtils::toSetConfigurationRequestProto,
+                            ClientProtoUtils::toSetConfigurationRequest),
                     CLIENT_REPLY);
 
     public static final Call<TransferLeadershipRequest, RaftClientReply> TRANSFER_LEADERSHIP =
             new Call<>(
                     10,
-                    proto(TransferLeadershipRequestProto.parser())
-                            .map(
-                                    ClientProtoUtils::toTransferLeadershipRequestProto,
-                                    ClientProtoUtils::toTransferLeadershipRequest),
+                    proto(
+                            TransferLeadershipRequestProto.parser(),
+                            ClientProtoUtils::toTransferLeadershipRequestProto,
+                            ClientProtoUtils::toTransferLeadershipRequest),
                     CLIENT_REPLY);
 
     /** The cluster versions that the named member supports. */
     public static final Call<String, MemberVersion> VERSION =
             new Call<>(
                     11,
-                    Codec.of(Bytes::array, Bytes::wrap).map(Bytes::utf8, Bytes::toUtf8),
+                    BYTES.map(Bytes::utf8, Bytes::toUtf8),
                     Codec.of(MemberVersion::encode, MemberVersion::decode));
 
     /** A status report of the program that embeds the member; empty if it has none. */
-    public static final Call<Bytes, Bytes> REPORT =
-            new Call<>(
-                    12, Codec.of(Bytes::array, Bytes::wrap), Codec.of(Bytes::array, Bytes::wrap));
+    public static final Call<Bytes, Bytes> REPORT = new Call<>(12, BYTES, BYTES);
 
     /** A health probe (decision 0041). */
     public static final Call<HealthMessage, HealthMessage> HEALTH =
@@ -153,6 +153,11 @@ public final class Calls {
                     Codec.of(HistoryMessage::encode, HistoryMessage::decode));
 
     private Calls() {}
+
+    private static <P extends MessageLite, T> Codec<T> proto(
+            Parser<P> parser, Function<T, P> to, Function<P, T> from) {
+        return proto(parser).map(to, from);
+    }
 
     private static <T extends MessageLite> Codec<T> proto(Parser<T> parser) {
         return new Codec<>(

@@ -12,15 +12,17 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
-import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 
-/** One end of a connection. One thread opens it and reads; any may send or close. */
+/** One end of a connection. One thread opens, reads and closes it; any may send or abort. */
 final class Connection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
@@ -35,15 +37,15 @@ final class Connection implements AutoCloseable {
 
     private static final int KEEPALIVE_PROBES = 3;
 
-    private final BufferedSocket socket;
+    private final Socket socket;
     private final int bodyBytesMax;
     private final Executor longWrites = OnDemandThread.named("store-peer-write");
-    private SSLSocket secure;
+    private TlsStream secure;
 
     /** A body up to this size fits into the socket's empty buffer with room to spare. */
     private int shortBytesMax;
 
-    Connection(BufferedSocket socket, int bodyBytesMax) {
+    Connection(Socket socket, int bodyBytesMax) {
         this.socket = socket;
         this.bodyBytesMax = bodyBytesMax;
     }
@@ -54,28 +56,25 @@ final class Connection implements AutoCloseable {
     void dial(String address, PeerTls tls) throws IOException {
         InetSocketAddress target = NetUtils.createSocketAddr(address);
         within(CONNECT_LIMIT, SocketTimeoutException::new, () -> socket.connect(target));
-        configure();
-        within(
-                HANDSHAKE_LIMIT,
-                TimeoutIOException::new,
-                () -> secure = tls.handshakeAsClient(socket, target.getHostString()));
+        handshake(tls.engineFor(target));
     }
 
-    void accept(PeerTls tls) throws IOException {
-        configure();
-        within(
-                HANDSHAKE_LIMIT,
-                TimeoutIOException::new,
-                () -> secure = tls.handshakeAsServer(socket));
-    }
-
-    private void configure() throws IOException {
+    void handshake(SSLEngine engine) throws IOException {
+        secure = new TlsStream(socket, engine);
         socket.setTcpNoDelay(true);
         socket.setKeepAlive(true);
         socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEPALIVE_SECONDS);
         socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEPALIVE_SECONDS);
         socket.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, KEEPALIVE_PROBES);
         shortBytesMax = socket.getSendBufferSize() / 2;
+        within(
+                HANDSHAKE_LIMIT,
+                TimeoutIOException::new,
+                () -> {
+                    if (!PeerTls.PROTOCOL.equals(secure.handshake())) {
+                        throw new SSLException("the peer does not speak " + PeerTls.PROTOCOL);
+                    }
+                });
     }
 
     /** A socket's own timeout is for each read, so who sends a byte now and then never meets it. */
@@ -83,7 +82,11 @@ final class Connection implements AutoCloseable {
             Duration limit, Function<String, IOException> late, CheckedRunnable<IOException> step)
             throws IOException {
         var done = Deadlines.limit(new CompletableFuture<Void>(), limit.toNanos());
-        closeOnFailure(done);
+        var _ =
+                done.exceptionally(_ -> {
+                    abort();
+                    return null;
+                });
         try {
             step.run();
         } catch (IOException e) {
@@ -95,17 +98,8 @@ final class Connection implements AutoCloseable {
         }
     }
 
-    private void closeOnFailure(CompletableFuture<?> future) {
-        var _ =
-                future.whenComplete((_, failure) -> {
-                    if (failure != null) {
-                        close();
-                    }
-                });
-    }
-
     Frame read() throws IOException {
-        return Frame.read(secure.getInputStream(), bodyBytesMax);
+        return Frame.read(secure, bodyBytesMax);
     }
 
     /**
@@ -122,17 +116,25 @@ final class Connection implements AutoCloseable {
 
     private void write(OutgoingFrame frame) {
         try {
-            socket.writeCorked(() -> frame.write(secure.getOutputStream()));
+            secure.send(frame::write);
         } catch (IOException e) {
             LOG.atDebug().addKeyValue("peer", this).setCause(e).log("a message was not sent");
-            close();
+            abort();
         }
     }
 
     /** Without TLS's farewell, which would wait for a write that is stuck. */
+    void abort() {
+        Closing.logged(socket);
+    }
+
+    /** For the reading thread, once. */
     @Override
     public void close() {
-        Closing.logged(socket);
+        abort();
+        if (secure != null) {
+            secure.close();
+        }
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.trireme.store.ratis.transport;
 
 import java.io.IOException;
 import java.net.ProtocolException;
+import java.net.Proxy;
+import java.net.Socket;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -85,7 +87,7 @@ final class ConnectionPool implements AutoCloseable {
                 exchange.answer()
                         .whenComplete((_, failure) -> {
                             if (failure != null) {
-                                abandon(connection, exchange).forEach(Connection::close);
+                                abandon(connection, exchange).forEach(Connection::abort);
                             }
                         });
         connection.send(exchange.request());
@@ -113,7 +115,7 @@ final class ConnectionPool implements AutoCloseable {
 
     private void openAnother() {
         if (opening == null && !closed && all.size() < CONNECTIONS_MAX) {
-            var connection = new Connection(new BufferedSocket(), bodyBytesMax);
+            var connection = new Connection(new Socket(Proxy.NO_PROXY), bodyBytesMax);
             Thread.ofPlatform().daemon().name("store-to-" + address).start(() -> run(connection));
             opening = connection;
             all.add(connection);
@@ -173,6 +175,6 @@ final class ConnectionPool implements AutoCloseable {
             closed = true;
             open = List.copyOf(all);
         }
-        open.forEach(Connection::close);
+        open.forEach(Connection::abort);
     }
 }

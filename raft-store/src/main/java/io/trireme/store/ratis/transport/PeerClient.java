@@ -1,5 +1,7 @@
 package io.trireme.store.ratis.transport;
 
+import io.trireme.store.ratis.config.StoreConfig;
+
 import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.util.IOUtils;
 
@@ -30,6 +32,11 @@ public final class PeerClient implements AutoCloseable {
         this.messageBytesMax = messageBytesMax;
     }
 
+    /** With a member's limit on messages. */
+    public PeerClient(PeerTls tls, StoreConfig config) {
+        this(tls, PeerProtocol.messageBytesMax(config.limits()));
+    }
+
     /**
      * Begins a call, and never waits for the network.
      *
@@ -55,13 +62,8 @@ public final class PeerClient implements AutoCloseable {
     public void closeIdle(String address) {
         ConnectionPool pool = pools.get(address);
         if (pool != null) {
-            pool.takeIdle().forEach(Connection::close);
+            pool.takeIdle().forEach(Connection::abort);
         }
-    }
-
-    /** The member's TLS settings, which its listener shares. */
-    public PeerTls tls() {
-        return tls;
     }
 
     /**

@@ -2,11 +2,9 @@ package io.trireme.store.ratis.transport;
 
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreLimits;
+import io.trireme.store.ratis.files.DataFolder;
 
 import org.apache.ratis.protocol.RaftGroupId;
-
-import java.nio.charset.StandardCharsets;
-import java.util.UUID;
 
 /** The values on which both ends of a connection to a member must agree. */
 public final class PeerProtocol {
@@ -21,12 +19,7 @@ public final class PeerProtocol {
     private PeerProtocol() {}
 
     public static RaftGroupId groupId(StoreConfig config) {
-        return groupId(config.clusterId());
-    }
-
-    public static RaftGroupId groupId(String clusterId) {
-        return RaftGroupId.valueOf(
-                UUID.nameUUIDFromBytes(("trireme " + clusterId).getBytes(StandardCharsets.UTF_8)));
+        return RaftGroupId.valueOf(DataFolder.groupId(config.clusterId()));
     }
 
     /** The largest message: an entry or a snapshot chunk, and its envelope. */

@@ -6,8 +6,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Queue;
@@ -33,7 +35,7 @@ public final class PeerServer implements AutoCloseable {
 
     private static final Duration ACCEPT_RETRY = Duration.ofSeconds(1);
 
-    private final BufferedSocket.Listener listener;
+    private final ServerSocket listener;
     private final PeerTls tls;
     private final int messageBytesMax;
     private final Supplier<Routes> routes;
@@ -42,16 +44,13 @@ public final class PeerServer implements AutoCloseable {
     private final Thread acceptor;
 
     private PeerServer(
-            BufferedSocket.Listener listener,
-            PeerTls tls,
-            int messageBytesMax,
-            Supplier<Routes> routes) {
+            ServerSocket listener, PeerTls tls, int messageBytesMax, Supplier<Routes> routes) {
         this.listener = listener;
         this.tls = tls;
         this.messageBytesMax = messageBytesMax;
         this.routes = routes;
         this.acceptor =
-                Thread.ofPlatform().daemon().name("store-peer-accept").unstarted(this::acceptAll);
+                Thread.ofPlatform().daemon().name("store-peer-accept").start(this::acceptAll);
     }
 
     /**
@@ -63,16 +62,12 @@ public final class PeerServer implements AutoCloseable {
     public static PeerServer open(
             InetSocketAddress address, PeerTls tls, int messageBytesMax, Supplier<Routes> routes)
             throws IOException {
-        var listener = new BufferedSocket.Listener();
-        try {
-            listener.bind(address, CONNECTIONS_MAX);
-        } catch (IOException e) {
-            Closing.after(e, listener);
-            throw e;
-        }
-        var server = new PeerServer(listener, tls, messageBytesMax, routes);
-        server.acceptor.start();
-        return server;
+        var listener =
+                new ServerSocket(
+                        address.getPort(),
+                        CONNECTIONS_MAX,
+                        InetAddress.getByName(address.getHostString()));
+        return new PeerServer(listener, tls, messageBytesMax, routes);
     }
 
     private void acceptAll() {
@@ -86,7 +81,7 @@ public final class PeerServer implements AutoCloseable {
                 }
             }
         }
-        connections.forEach(Connection::close);
+        connections.forEach(Connection::abort);
     }
 
     private void admit(Connection connection) throws IOException {
@@ -95,11 +90,11 @@ public final class PeerServer implements AutoCloseable {
                     .addKeyValue("peer", connection)
                     .addKeyValue("limit", CONNECTIONS_MAX)
                     .log("peer connection limit reached");
-            connection.close();
+            connection.abort();
             return;
         }
         while (!handshakes.offer(connection)) {
-            Optional.ofNullable(handshakes.poll()).ifPresent(Connection::close);
+            Optional.ofNullable(handshakes.poll()).ifPresent(Connection::abort);
         }
         connections.add(connection);
         try {
@@ -110,7 +105,7 @@ public final class PeerServer implements AutoCloseable {
         } catch (OutOfMemoryError e) {
             handshakes.remove(connection);
             connections.remove(connection);
-            connection.close();
+            connection.abort();
             throw new IOException("cannot create a thread for a peer connection", e);
         }
     }
@@ -118,7 +113,7 @@ public final class PeerServer implements AutoCloseable {
     private void run(Connection connection) {
         try (connection) {
             try {
-                connection.accept(tls);
+                connection.handshake(tls.serverEngine());
             } finally {
                 handshakes.remove(connection);
             }

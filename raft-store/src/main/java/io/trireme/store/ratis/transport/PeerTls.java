@@ -1,88 +1,91 @@
 package io.trireme.store.ratis.transport;
 
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import io.trireme.common.pem.Pem;
+import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreTls;
-
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.JdkSslContext;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
+import io.trireme.store.ratis.files.MemberStartException;
 
 import java.io.IOException;
-import java.net.Socket;
+import java.net.InetSocketAddress;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLSocketFactory;
 
 /**
  * TLS 1.3 between members: both show a certificate of the store's authority, and that of the one
- * who is called names the host by which it was reached.
+ * who is called names the host by which it was reached. Netty uses BoringSSL where that loads.
  */
 public final class PeerTls {
     /** Agreed on in the handshake (RFC 7301), so that another protocol is refused there. */
-    private static final String PROTOCOL = "trireme-raft/1";
+    static final String PROTOCOL = "trireme-raft/1";
 
-    private volatile SSLSocketFactory sockets;
+    private volatile SslContext client;
+    private volatile SslContext server;
 
-    private PeerTls(SSLSocketFactory sockets) {
-        this.sockets = sockets;
-    }
+    private PeerTls() {}
 
     /**
-     * @throws SSLException if a file cannot be read, or does not hold what it should
+     * @throws MemberStartException if a file cannot be read, or does not hold what it should
      */
-    public static PeerTls read(StoreTls files) throws SSLException {
+    public static PeerTls read(StoreConfig config) {
+        StoreTls files = config.tls();
         try {
-            return new PeerTls(
-                    sockets(
-                            SslContextBuilder.forServer(
-                                            Pem.read(files.key(), Pem::privateKey),
-                                            Pem.read(files.certificate(), Pem::certificates))
-                                    .trustManager(Pem.read(files.authority(), Pem::certificates))));
+            var tls = new PeerTls();
+            tls.reload(
+                    Pem.read(files.certificate(), Pem::certificates),
+                    Pem.read(files.key(), Pem::privateKey),
+                    Pem.read(files.authority(), Pem::certificates));
+            return tls;
         } catch (IOException | IllegalArgumentException e) {
-            throw new SSLException(e.getMessage(), e);
+            throw new MemberStartException(
+                    "member %s cannot use its certificate: %s"
+                            .formatted(config.self(), e.getMessage()),
+                    e);
         }
     }
 
     /** Uses another certificate and other CAs for new connections, in both directions. */
     public void reload(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> cas)
             throws SSLException {
-        sockets = sockets(SslContextBuilder.forServer(key, chain).trustManager(cas));
+        var calling =
+                build(
+                        SslContextBuilder.forClient()
+                                .keyManager(key, chain)
+                                .endpointIdentificationAlgorithm("HTTPS"),
+                        cas);
+        server = build(SslContextBuilder.forServer(key, chain).clientAuth(ClientAuth.REQUIRE), cas);
+        client = calling;
     }
 
-    private static SSLSocketFactory sockets(SslContextBuilder builder) throws SSLException {
-        return ((JdkSslContext) builder.sslProvider(SslProvider.JDK).build())
-                .context()
-                .getSocketFactory();
+    private static SslContext build(SslContextBuilder builder, List<X509Certificate> cas)
+            throws SSLException {
+        return builder.trustManager(cas)
+                .protocols("TLSv1.3")
+                .applicationProtocolConfig(
+                        new ApplicationProtocolConfig(
+                                Protocol.ALPN,
+                                SelectorFailureBehavior.NO_ADVERTISE,
+                                SelectedListenerFailureBehavior.ACCEPT,
+                                PROTOCOL))
+                .build();
     }
 
-    SSLSocket handshakeAsClient(Socket socket, String host) throws IOException {
-        var secure = (SSLSocket) sockets.createSocket(socket, host, socket.getPort(), true);
-        SSLParameters parameters = secure.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        return handshake(secure, parameters);
+    SSLEngine engineFor(InetSocketAddress target) {
+        return client.newEngine(ByteBufAllocator.DEFAULT, target.getHostString(), target.getPort());
     }
 
-    SSLSocket handshakeAsServer(Socket socket) throws IOException {
-        var secure = (SSLSocket) sockets.createSocket(socket, null, true);
-        SSLParameters parameters = secure.getSSLParameters();
-        parameters.setNeedClientAuth(true);
-        return handshake(secure, parameters);
-    }
-
-    private static SSLSocket handshake(SSLSocket socket, SSLParameters parameters)
-            throws IOException {
-        parameters.setProtocols(new String[] {"TLSv1.3"});
-        parameters.setApplicationProtocols(new String[] {PROTOCOL});
-        socket.setSSLParameters(parameters);
-        socket.startHandshake();
-        if (!PROTOCOL.equals(socket.getApplicationProtocol())) {
-            throw new SSLException("the peer does not speak " + PROTOCOL);
-        }
-        return socket;
+    SSLEngine serverEngine() {
+        return server.newEngine(ByteBufAllocator.DEFAULT);
     }
 }

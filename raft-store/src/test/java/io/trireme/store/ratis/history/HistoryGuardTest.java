@@ -59,7 +59,7 @@ class HistoryGuardTest {
         var guard = new HistoryGuard(clone, DataFolder.open(clone), HISTORY, _ -> {});
         var members =
                 List.of(RaftPeer.newBuilder().setId(id).setAddress(group.address(id)).build());
-        PeerTls tls = PeerTls.read(config.tls());
+        PeerTls tls = PeerTls.read(config);
 
         try (var _ =
                         PeerServer.open(

@@ -16,7 +16,6 @@ import io.trireme.store.core.Entry;
 import io.trireme.store.core.EntryCodec;
 import io.trireme.store.ratis.config.StoreTimeouts;
 
-import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -71,7 +70,7 @@ final class EntryDeliveryTest {
         }
 
         @Override
-        public CompletableFuture<RaftClientReply> write(RaftPeerId leader, ByteString entry) {
+        public CompletableFuture<Committed> write(RaftPeerId leader, ByteString entry) {
             stopping = true;
             return CompletableFuture.failedFuture(answer);
         }
@@ -120,7 +119,7 @@ final class EntryDeliveryTest {
 
     @Test
     void anOverloadedLeaderIsNotAskedAgain() {
-        var full = new ScriptedLeader(_ -> completedFuture(ScriptedLeader.overloaded()));
+        var full = new ScriptedLeader(_ -> ScriptedLeader.overloaded());
         assertThrows(StoreException.Overloaded.class, () -> deliver(full, LONG));
         assertEquals(List.of(ENTRY), full.received());
     }
@@ -129,9 +128,9 @@ final class EntryDeliveryTest {
     @Test
     void afterALostAnswerTheSameEntryIsSentAgainInSpiteOfAnOverload() throws Exception {
         var answers =
-                List.<CompletableFuture<RaftClientReply>>of(
+                List.<CompletableFuture<Committed>>of(
                                 failedFuture(new IOException("reset")),
-                                completedFuture(ScriptedLeader.overloaded()),
+                                ScriptedLeader.overloaded(),
                                 completedFuture(ScriptedLeader.applied(ENTRY)))
                         .iterator();
         var leader = new ScriptedLeader(_ -> answers.next());
@@ -143,7 +142,7 @@ final class EntryDeliveryTest {
     void aLargeEntryThatReplicatesSlowlyIsSentOnce() throws Exception {
         var slow =
                 new ScriptedLeader(entry ->
-                        new CompletableFuture<RaftClientReply>()
+                        new CompletableFuture<Committed>()
                                 .completeOnTimeout(
                                         ScriptedLeader.applied(entry), 300, TimeUnit.MILLISECONDS));
 
@@ -189,7 +188,7 @@ final class EntryDeliveryTest {
             }
 
             @Override
-            public CompletableFuture<RaftClientReply> write(RaftPeerId to, ByteString entry) {
+            public CompletableFuture<Committed> write(RaftPeerId to, ByteString entry) {
                 leader = successor;
                 return to.equals(successor)
                         ? completedFuture(ScriptedLeader.applied(ENTRY))

@@ -19,6 +19,7 @@ import io.trireme.store.core.Entry;
 import io.trireme.store.core.EntryCodec;
 import io.trireme.store.core.EntryReply;
 import io.trireme.store.ratis.config.StoreLimits;
+import io.trireme.store.ratis.config.StoreTimeouts;
 
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -29,14 +30,17 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -64,7 +68,7 @@ class GroupCommitTest {
                                     });
     private final AtomicLong now = new AtomicLong(7);
     private final GroupCommit commits = commits(LIMIT_MILLIS);
-    private long calls;
+    private int depth = 1;
 
     private record Logged(
             RaftClientRequest request, CompletableFuture<RaftClientReply> answer, Thread thread) {
@@ -88,13 +92,25 @@ class GroupCommitTest {
                     RaftClientReply.newBuilder()
                             .setRequest(request)
                             .setSuccess()
-                            .setMessage(Replies.of(replies))
+                            .setMessage(new Replies(replies))
                             .build());
         }
     }
 
     private GroupCommit commits(long limitMillis) {
-        return new GroupCommit(GROUP, StoreLimits.DEFAULT, limitMillis, now::get, Runnable::run);
+        return new GroupCommit(
+                GROUP,
+                StoreLimits.DEFAULT,
+                () -> depth,
+                timeouts(limitMillis),
+                now::get,
+                Runnable::run);
+    }
+
+    private static StoreTimeouts timeouts(long attemptMillis) {
+        var attempt = Duration.ofMillis(attemptMillis);
+        return new StoreTimeouts(
+                Duration.ofSeconds(1), Duration.ofSeconds(2), attempt, attempt, attempt);
     }
 
     private CompletableFuture<RaftClientReply> append(RaftClientRequest request) {
@@ -103,23 +119,16 @@ class GroupCommitTest {
         return logged.answer();
     }
 
-    private CompletableFuture<RaftClientReply> propose(long sequence) {
+    private CompletableFuture<Committed> propose(long sequence) {
         return propose(commits, EntryCodec.encode(new Entry(new UUID(1, 1), sequence, List.of())));
     }
 
-    private CompletableFuture<RaftClientReply> propose(GroupCommit to, Bytes entry) {
-        return to.submit(server, request(GROUP, entry));
+    private CompletableFuture<Committed> propose(GroupCommit to, Bytes entry) {
+        return to.submit(server, ByteString.copyFrom(entry.array()));
     }
 
-    private RaftClientRequest request(RaftGroupId group, Bytes entry) {
-        return RaftClientRequest.newBuilder()
-                .setClientId(MEMBER)
-                .setServerId(SELF)
-                .setGroupId(group)
-                .setCallId(++calls)
-                .setMessage(Replies.message(entry.array()))
-                .setType(RaftClientRequest.writeRequestType())
-                .build();
+    private static RaftClientRequest request(RaftGroupId group, Bytes entry) {
+        return GroupCommit.request(MEMBER, SELF, group, ByteString.copyFrom(entry.array()));
     }
 
     private Logged awaitLogged(int count) {
@@ -141,8 +150,6 @@ class GroupCommitTest {
         log.getLast().commit();
         assertEquals(new EntryReply.Expired(), reply(second));
         assertEquals(new EntryReply.Applied(List.of()), reply(third));
-        assertEquals(3, third.get().getCallId(), "the reply is to the member's own call");
-        assertEquals(MEMBER, third.get().getClientId());
     }
 
     @Test
@@ -160,8 +167,8 @@ class GroupCommitTest {
                                 .setRequest(group.request())
                                 .setException(why)
                                 .build());
-        assertEquals(why, second.get().getException());
-        assertEquals(why, third.get().getException());
+        assertEquals(why, failure(second));
+        assertEquals(why, failure(third));
         awaitLogged(3).commit();
         assertEquals(new EntryReply.Expired(), reply(fourth));
     }
@@ -173,7 +180,7 @@ class GroupCommitTest {
         assertTimedOut(propose(impatient, entry));
         var next = propose(impatient, entry);
         awaitLogged(2).commit();
-        assertTrue(next.get().isSuccess());
+        assertEquals(new EntryReply.Applied(List.of()), reply(next));
     }
 
     @Test
@@ -187,7 +194,7 @@ class GroupCommitTest {
         assertTimedOut(late);
         assertEquals(List.of(3L), awaitLogged(2).sequences());
         log.getLast().commit();
-        assertTrue(inTime.get().isSuccess());
+        assertEquals(new EntryReply.Applied(List.of()), reply(inTime));
     }
 
     @Test
@@ -195,18 +202,21 @@ class GroupCommitTest {
         Bytes entry = EntryCodec.encode(new Entry(new UUID(1, 1), 1, List.of()));
         var applied = new EntryReply.Applied(List.of());
         var own = propose(commits, entry);
-        var forwarded = commits.serve(server, request(GROUP, entry));
+        var request = request(GROUP, entry);
+        var forwarded = commits.serve(server, request);
 
         for (int count = 1; count <= 2; count++) {
             Logged logged = awaitLogged(count);
             var reply = RaftClientReply.newBuilder().setRequest(logged.request()).setSuccess();
-            logged.answer().complete(reply.setMessage(Replies.of(List.of(applied))).build());
+            logged.answer().complete(reply.setMessage(new Replies(List.of(applied))).build());
         }
 
         assertSame(applied, reply(own));
         assertArrayEquals(
                 EntryCodec.encode(applied).array(),
                 forwarded.get().getMessage().getContent().toByteArray());
+        assertEquals(request.getCallId(), forwarded.get().getCallId());
+        assertEquals(MEMBER, forwarded.get().getClientId());
     }
 
     @Test
@@ -220,7 +230,11 @@ class GroupCommitTest {
     /** Ratis stops a member whose log is appended to by an interrupted thread. */
     @Test
     void theLogIsNotAppendedToByTheCallersThread() {
-        var _ = propose(new GroupCommit(GROUP, StoreLimits.DEFAULT, LIMIT_MILLIS), Bytes.EMPTY);
+        var _ =
+                propose(
+                        new GroupCommit(
+                                GROUP, StoreLimits.DEFAULT, () -> 1, timeouts(LIMIT_MILLIS)),
+                        Bytes.EMPTY);
 
         assertEquals("store-group", awaitLogged(1).thread().getName());
     }
@@ -230,26 +244,61 @@ class GroupCommitTest {
         var _ = propose(0);
         var half = Bytes.wrap(new byte[StoreLimits.DEFAULT.entryBytesMax() / 2]);
         long fit = StoreLimits.DEFAULT.waitingBytesMax() / half.sizeBytes() - 1;
-        List<CompletableFuture<RaftClientReply>> waiting = new ArrayList<>();
+        List<CompletableFuture<Committed>> waiting = new ArrayList<>();
         for (int i = 0; i < fit; i++) {
             waiting.add(propose(commits, half));
         }
         var refused = propose(commits, Bytes.wrap(new byte[2 * half.sizeBytes()]));
-        assertTrue(GroupCommit.isOverload(refused.get().getException()));
+        assertTrue(GroupCommit.isOverload(failure(refused)));
         log.getFirst().commit();
         int size = awaitLogged(2).request().getMessage().size();
         assertTrue(size <= StoreLimits.DEFAULT.entryBytesMax(), size + " bytes");
         assertTrue(waiting.stream().noneMatch(CompletableFuture::isDone));
     }
 
-    private static void assertTimedOut(CompletableFuture<RaftClientReply> answer) throws Exception {
-        var refusal = answer.get(60, SECONDS).getException();
+    private static void assertTimedOut(CompletableFuture<Committed> answer) {
+        var refusal = failure(answer);
         assertInstanceOf(TimeoutException.class, refusal.getCause());
         assertFalse(GroupCommit.isOverload(refusal));
     }
 
-    private static EntryReply reply(CompletableFuture<RaftClientReply> answer) throws Exception {
-        return Replies.find(answer.get(60, SECONDS).getMessage()).orElseThrow();
+    private static EntryReply reply(CompletableFuture<Committed> answer) throws Exception {
+        return answer.get(60, SECONDS).reply().orElseThrow();
+    }
+
+    private static Throwable failure(CompletableFuture<Committed> answer) {
+        return assertThrows(ExecutionException.class, () -> answer.get(60, SECONDS)).getCause();
+    }
+
+    @Test
+    void anotherMemberGetsARefusalInItsResponse() throws Exception {
+        var forwarded = commits.serve(server, request(GROUP, Bytes.EMPTY));
+        var why = new LeaderNotReadyException(RaftGroupMemberId.valueOf(SELF, GROUP));
+
+        log.getFirst()
+                .answer()
+                .complete(
+                        RaftClientReply.newBuilder()
+                                .setRequest(log.getFirst().request())
+                                .setException(why)
+                                .build());
+
+        assertSame(why, failure(forwarded.thenApply(Committed::of)));
+        assertFalse(forwarded.get().isSuccess());
+    }
+
+    @Test
+    void overALongRoundTripSeveralGroupsAreInFlight() {
+        depth = 2;
+        List.of(1L, 2L, 3L, 4L)
+                .forEach(sequence -> {
+                    var _ = propose(sequence);
+                });
+        assertEquals(2, log.size());
+
+        log.getFirst().commit();
+
+        assertEquals(List.of(3L, 4L), awaitLogged(3).sequences());
     }
 
     @Test
@@ -259,10 +308,10 @@ class GroupCommitTest {
         var large = propose(commits(20), EntryCodec.encode(entry));
         var small =
                 propose(commits(20), EntryCodec.encode(new Entry(new UUID(1, 2), 1, List.of())));
-        assertFalse(small.join().isSuccess());
+        assertTimedOut(small);
 
         log.getFirst().commit();
 
-        assertTrue(large.join().isSuccess());
+        assertTrue(large.join().reply().isPresent());
     }
 }

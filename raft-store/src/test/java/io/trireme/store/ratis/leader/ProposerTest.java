@@ -13,6 +13,7 @@ import io.trireme.store.StoreException;
 import io.trireme.store.Transaction;
 import io.trireme.store.core.Command;
 import io.trireme.store.core.CommandOutcome;
+import io.trireme.store.core.Entry;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.config.StoreTimeouts;
 import io.trireme.store.ratis.files.DiskSpace;
@@ -41,6 +42,7 @@ final class ProposerTest {
     private static final int MORE_THAN_HALF_BYTES = 40 << 10;
     private static final Duration LONG = Duration.ofSeconds(30);
 
+    private volatile int depth = 1;
     private final CompletableFuture<Void> goesOn = new CompletableFuture<>();
     private final ScriptedLeader leader =
             new ScriptedLeader(entry -> goesOn.thenApply(_ -> ScriptedLeader.applied(entry)));
@@ -86,9 +88,7 @@ final class ProposerTest {
 
     @Test
     void aWriterIsToldOfTheLeadersOverloadAsSuch() {
-        var full =
-                new ScriptedLeader(
-                        _ -> CompletableFuture.completedFuture(ScriptedLeader.overloaded()));
+        var full = new ScriptedLeader(_ -> ScriptedLeader.overloaded());
         assertThrows(StoreException.Overloaded.class, () -> proposer(full).propose(put("/a", 1)));
     }
 
@@ -125,6 +125,19 @@ final class ProposerTest {
         assertEquals(List.of(put("/first", 1), put("/second", 1)), sent());
     }
 
+    @Test
+    void overALongRoundTripAWriteDoesNotWaitForTheOneBefore() throws Exception {
+        depth = 2;
+        beginInFlight(put("/first", 1));
+        calls.add(writers.submit(() -> proposer.propose(put("/second", 1))));
+        eventually(() -> leader.received().size() == 2);
+        beginWaiting(put("/third", 1));
+
+        serveAll();
+
+        assertEquals(List.of(1L, 2L, 3L), leader.received().stream().map(Entry::sequence).toList());
+    }
+
     private void beginInFlight(Command command) {
         calls.add(writers.submit(() -> proposer.propose(command)));
         eventually(() -> leader.received().size() == 1);
@@ -156,7 +169,7 @@ final class ProposerTest {
                 Transaction.put(Bytes.utf8(key), Bytes.wrap(new byte[valueBytes])));
     }
 
-    private static Proposer proposer(LeaderChannel leader) {
+    private Proposer proposer(LeaderChannel leader) {
         StoreTimeouts usual = StoreTimeouts.DEFAULT;
         var patient =
                 new StoreTimeouts(
@@ -164,6 +177,7 @@ final class ProposerTest {
         return new Proposer(
                 limits(),
                 patient,
+                () -> depth,
                 new EntryDelivery(leader, (_, _, _) -> Optional.empty(), patient),
                 new StoreMetrics(new MetricRegistry(), () -> 0, () -> new DiskSpace(1, 1)));
     }
@@ -173,8 +187,7 @@ final class ProposerTest {
         return new StoreLimits(
                 /* entryBytesMax= */ WAITING_BYTES_MAX,
                 usual.entryTransactionsMax(),
-                /* entriesInFlightMax= */ 1,
-                usual.groupsInFlightMax(),
+                /* pipelineDepthMin= */ 1,
                 WAITING_MAX,
                 WAITING_BYTES_MAX,
                 usual.snapshotEntries(),

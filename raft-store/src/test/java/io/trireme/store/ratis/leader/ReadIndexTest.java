@@ -9,6 +9,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.trireme.store.StoreException;
 import io.trireme.store.ratis.config.StoreTimeouts;
 
+import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -58,11 +59,11 @@ final class ReadIndexTest {
         }
 
         @Override
-        public Optional<String> leader() throws IOException {
+        public Optional<RaftPeerId> leader() throws IOException {
             if (stopping) {
                 throw new IOException("closed");
             }
-            return leader;
+            return leader.map(RaftPeerId::valueOf);
         }
 
         @Override

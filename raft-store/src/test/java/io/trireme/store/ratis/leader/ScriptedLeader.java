@@ -6,9 +6,6 @@ import io.trireme.store.core.Entry;
 import io.trireme.store.core.EntryCodec;
 import io.trireme.store.core.EntryReply;
 
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
@@ -29,31 +26,26 @@ final class ScriptedLeader implements LeaderChannel {
 
     private final LeaderSignal signal = new LeaderSignal();
     private final List<Entry> received = new CopyOnWriteArrayList<>();
-    private final Function<Entry, CompletableFuture<RaftClientReply>> script;
+    private final Function<Entry, CompletableFuture<Committed>> script;
 
-    ScriptedLeader(Function<Entry, CompletableFuture<RaftClientReply>> script) {
+    ScriptedLeader(Function<Entry, CompletableFuture<Committed>> script) {
         this.script = script;
     }
 
     /** {@link #OUTCOME} for each command. */
-    static RaftClientReply applied(Entry entry) {
-        var reply = new EntryReply.Applied(Collections.nCopies(entry.commands().size(), OUTCOME));
-        return reply().setSuccess()
-                .setMessage(Replies.message(EntryCodec.encode(reply).array()))
-                .build();
+    static Committed applied(Entry entry) {
+        return new Committed(
+                1,
+                Optional.of(
+                        new EntryReply.Applied(
+                                Collections.nCopies(entry.commands().size(), OUTCOME))));
     }
 
     /** As {@link GroupCommit} says it when no more may wait. */
-    static RaftClientReply overloaded() {
-        var full = new ResourceUnavailableException("entries of 9 bytes wait");
-        return reply().setException(new StateMachineException("refused", full)).build();
-    }
-
-    private static RaftClientReply.Builder reply() {
-        return RaftClientReply.newBuilder()
-                .setClientId(ClientId.emptyClientId())
-                .setServerId(ID)
-                .setGroupId(RaftGroupId.emptyGroupId());
+    static CompletableFuture<Committed> overloaded() {
+        return CompletableFuture.failedFuture(
+                new StateMachineException(
+                        "refused", new ResourceUnavailableException("entries of 9 bytes wait")));
     }
 
     /** One for each attempt. */
@@ -72,7 +64,7 @@ final class ScriptedLeader implements LeaderChannel {
     }
 
     @Override
-    public CompletableFuture<RaftClientReply> write(RaftPeerId leader, ByteString bytes) {
+    public CompletableFuture<Committed> write(RaftPeerId leader, ByteString bytes) {
         Entry entry = EntryCodec.decodeEntry(Bytes.wrap(bytes.toByteArray()));
         received.add(entry);
         return script.apply(entry);

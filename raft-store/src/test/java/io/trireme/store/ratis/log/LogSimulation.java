@@ -213,7 +213,7 @@ final class LogSimulation {
                 || !log.contains(TermIndex.valueOf(given.getLast()))) {
             given.subList(index + 1, given.size()).clear();
         }
-        log.prepareFor(TermIndex.valueOf(given.get(index)));
+        log.makeRoomFor(TermIndex.valueOf(given.get(index)));
         logs.checkpoint = index;
         committed = index;
         var _ = log.onSnapshotInstalled(index).thenAccept(this::purged);

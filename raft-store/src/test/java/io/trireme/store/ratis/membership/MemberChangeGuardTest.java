@@ -42,7 +42,7 @@ class MemberChangeGuardTest {
 
     private final List<SetConfigurationRequest> taken = new ArrayList<>();
     private final CompletableFuture<RaftClientReply> answer = new CompletableFuture<>();
-    private final MemberChangeGuard guard = new MemberChangeGuard((_, _) -> {});
+    private final MemberChangeGuard guard = new MemberChangeGuard(null /* nobody joins */);
     private long match = COMMITTED;
 
     private static RaftPeer peer(String id, String address, int priority, RaftPeerRole role) {

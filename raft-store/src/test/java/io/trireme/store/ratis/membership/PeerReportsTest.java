@@ -36,7 +36,7 @@ final class PeerReportsTest {
         var group = new TestGroup(directory, StoreLimits.DEFAULT, 1);
         String id = group.ids().getFirst();
         StoreConfig config = group.config(id);
-        PeerTls tls = PeerTls.read(config.tls());
+        PeerTls tls = PeerTls.read(config);
         try (var _ =
                         PeerServer.open(
                                 NetUtils.createSocketAddr(group.address(id)),

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.trireme.common.ports.FreePorts;
 import io.trireme.store.ratis.TestAuthority;
+import io.trireme.store.ratis.TestGroup;
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.PeerClient;
 import io.trireme.store.ratis.transport.PeerServer;
@@ -58,7 +59,9 @@ final class SnapshotTransferTest {
 
     @BeforeEach
     void open(@TempDir Path folder) throws IOException {
-        var tls = PeerTls.read(new TestAuthority(folder, "ours").issue("member"));
+        var tls =
+                PeerTls.read(
+                        TestGroup.alone(folder, new TestAuthority(folder, "ours").issue("member")));
         port = new FreePorts(new Random()).next();
         follower =
                 PeerServer.open(

@@ -61,6 +61,7 @@ class StoreStateMachineTest {
                         state,
                         new Followers(Duration.ofSeconds(1)),
                         () -> {},
+                        () -> {},
                         faults::add);
     }
 
@@ -115,7 +116,7 @@ class StoreStateMachineTest {
                         .setServerRole(RaftPeerRole.FOLLOWER)
                         .setLogEntry(logged)
                         .build();
-        EntryReply reply = Replies.find(machine.applyTransaction(context).join()).orElseThrow();
+        EntryReply reply = ((Replies) machine.applyTransaction(context).join()).all().getFirst();
         return assertInstanceOf(EntryReply.Applied.class, reply).outcomes().getFirst();
     }
 }

@@ -6,12 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.trireme.common.pem.Pem;
 import io.trireme.common.ports.FreePorts;
 import io.trireme.store.Bytes;
 import io.trireme.store.ratis.TestAuthority;
+import io.trireme.store.ratis.TestGroup;
 import io.trireme.store.ratis.config.StoreTls;
 import io.trireme.store.ratis.files.Closing;
 
@@ -45,6 +53,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 
@@ -75,7 +84,7 @@ final class PeerTransportTest {
     @BeforeEach
     void open() throws IOException {
         files = new TestAuthority(folder, "ours").issue("member");
-        tls = PeerTls.read(files);
+        tls = PeerTls.read(TestGroup.alone(folder, files));
         port = new FreePorts(new Random()).next();
         server = listen("127.0.0.1");
         client = new PeerClient(tls, BYTES_MAX);
@@ -118,6 +127,72 @@ final class PeerTransportTest {
 
     private Socket connect() throws IOException {
         return new Socket(InetAddress.getLoopbackAddress(), port);
+    }
+
+    private SslContext jdkClient() throws IOException {
+        return SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .keyManager(
+                        Pem.read(files.key(), Pem::privateKey),
+                        Pem.read(files.certificate(), Pem::certificates))
+                .trustManager(Pem.read(files.authority(), Pem::certificates))
+                .build();
+    }
+
+    /** As release 0.4.0 connects. */
+    private SSLSocket connectAsJdk(String protocol) throws IOException {
+        var socket =
+                (SSLSocket)
+                        ((JdkSslContext) jdkClient())
+                                .context()
+                                .getSocketFactory()
+                                .createSocket(connect(), "127.0.0.1", port, true);
+        var parameters = socket.getSSLParameters();
+        parameters.setApplicationProtocols(new String[] {protocol});
+        socket.setSSLParameters(parameters);
+        socket.startHandshake();
+        return socket;
+    }
+
+    @Test
+    @Tag("linux")
+    void membersUseBoringSsl() {
+        assertTrue(OpenSsl.isAvailable(), () -> String.valueOf(OpenSsl.unavailabilityCause()));
+    }
+
+    @Test
+    void aPeerWithTheJdksTlsIsServedAlsoAfterItHasChangedItsKeys() throws IOException {
+        try (SSLSocket older = connectAsJdk(PeerTls.PROTOCOL)) {
+            for (int i = 0; i < 2; i++) {
+                BYTES.encode(ECHO.kind(), HELLO).write(older.getOutputStream());
+                assertEquals(HELLO, Frame.read(older.getInputStream(), BYTES_MAX).body());
+                older.startHandshake();
+            }
+        }
+    }
+
+    @Test
+    void aMemberWithoutBoringSslCallsWithTheJdksEngine() throws IOException {
+        SSLEngine engine = ((JdkSslContext) jdkClient()).context().createSSLEngine();
+        engine.setUseClientMode(true);
+        var parameters = engine.getSSLParameters();
+        parameters.setApplicationProtocols(new String[] {PeerTls.PROTOCOL});
+        engine.setSSLParameters(parameters);
+        var large = Bytes.wrap(new byte[1 << 20]);
+
+        try (var connection = new Connection(connect(), BYTES_MAX)) {
+            connection.handshake(engine);
+            connection.send(BYTES.encode(ECHO.kind(), large));
+            assertEquals(large, connection.read().body());
+        }
+    }
+
+    @Test
+    void aPeerWithAnotherProtocolIsNotServed() throws IOException {
+        try (SSLSocket other = connectAsJdk("h2")) {
+            assertEquals(-1, other.getInputStream().read());
+        }
+        assertEquals(0, opened.get());
     }
 
     private static Throwable failure(CompletableFuture<?> call) {
@@ -260,7 +335,7 @@ final class PeerTransportTest {
 
     @Test
     void aPeerThatReadsNothingHoldsUpNobodyWhoAnswersIt() throws Exception {
-        try (SSLSocket deaf = tls.handshakeAsClient(connect(), "127.0.0.1")) {
+        try (SSLSocket deaf = connectAsJdk(PeerTls.PROTOCOL)) {
             BYTES.encode(HOLD.kind(), HELLO).write(deaf.getOutputStream());
 
             assertTimeoutPreemptively(
@@ -278,7 +353,7 @@ final class PeerTransportTest {
 
     @Test
     void aSecondCallBeforeTheAnswerEndsTheConnection() throws Exception {
-        try (SSLSocket hasty = tls.handshakeAsClient(connect(), "127.0.0.1")) {
+        try (SSLSocket hasty = connectAsJdk(PeerTls.PROTOCOL)) {
             BYTES.encode(HOLD.kind(), HELLO).write(hasty.getOutputStream());
             BYTES.encode(HOLD.kind(), HELLO).write(hasty.getOutputStream());
 
@@ -296,7 +371,8 @@ final class PeerTransportTest {
         var suspicious = new StoreTls(other.authority(), files.certificate(), files.key());
 
         for (StoreTls one : List.of(unknown, suspicious)) {
-            try (var stranger = new PeerClient(PeerTls.read(one), BYTES_MAX)) {
+            try (var stranger =
+                    new PeerClient(PeerTls.read(TestGroup.alone(folder, one)), BYTES_MAX)) {
                 assertInstanceOf(
                         IOException.class, failure(stranger.begin(address(), ECHO, HELLO, LONG)));
             }

@@ -1,4 +1,4 @@
-package io.trireme.api.io;
+package io.trireme.common.io;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package io.trireme.store.ratis.leader;
+package io.trireme.store.ratis.monitor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -7,21 +7,19 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 
-import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
-final class FollowersTest {
-    private static final RaftPeerId PEER = RaftPeerId.valueOf("b");
-
-    private final Logger logger = (Logger) LoggerFactory.getLogger(Followers.class);
+final class PeerContactsTest {
+    private final Logger logger = (Logger) LoggerFactory.getLogger(PeerContacts.class);
     private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
-    private final Followers followers = new Followers(Duration.ofMillis(100));
+    private int changes;
+    private final PeerContacts contacts = new PeerContacts(() -> changes++);
 
     @BeforeEach
     void listen() {
@@ -36,11 +34,22 @@ final class FollowersTest {
         logger.setLevel(null);
     }
 
-    @Test
-    void peerThatFallsSilentAndComesBackIsToldOnceEach() {
-        for (long silence : new long[] {10, 150, 250, 400, 5_000, 60_000, 20, 10, 150, 10}) {
-            followers.noteSilence(PEER, silence);
+    private void failAt(long... seconds) {
+        for (long second : seconds) {
+            contacts.failed("b", "refused", TimeUnit.SECONDS.toNanos(second));
         }
+    }
+
+    @Test
+    void eachChangeIsReportedAndALongSilenceIsLoggedOnce() {
+        contacts.responded("b");
+        failAt(1, 2);
+        contacts.responded("b");
+        failAt(10, 13, 60);
+        contacts.responded("b");
+        contacts.responded("b");
+
+        assertEquals(4, changes);
         assertEquals(
                 List.of("peer is unreachable; retrying", "peer is reachable again"),
                 logged.list.stream().map(ILoggingEvent::getMessage).toList());

@@ -1,0 +1,2 @@
+/** The counts behind Prometheus histograms. */
+package io.trireme.common.metrics;
