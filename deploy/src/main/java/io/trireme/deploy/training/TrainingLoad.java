@@ -125,8 +125,7 @@ public final class TrainingLoad {
         return null;
     }
 
-    private static void awaitAll(List<Future<Void>> tasks)
-            throws IOException, InterruptedException {
+    static void awaitAll(List<Future<Void>> tasks) throws IOException, InterruptedException {
         for (Future<Void> task : tasks) {
             try {
                 task.get();

@@ -11,6 +11,7 @@ import io.trireme.config.store.StoreSettings;
 import io.trireme.deploy.command.Foreground;
 import io.trireme.deploy.memory.HeapWatch;
 import io.trireme.deploy.memory.IdleMemory;
+import io.trireme.deploy.training.StoreTraining;
 import io.trireme.deploy.training.WarmUp;
 import io.trireme.machine.host.RunnerStarters;
 import io.trireme.machine.host.ValidatingStarter;
@@ -45,6 +46,7 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -171,7 +173,13 @@ public final class ServerCommand implements Callable<Integer> {
         if (restarts) {
             var _ = server.ready().thenRun(() -> WarmUp.start(server.dryRuns()));
         }
-        boolean repairs = StoreSettings.of(loaded.config()).repairsItself();
+        var member = StoreSettings.of(loaded.config());
+        String training = System.getenv(StoreTraining.SECONDS_VARIABLE);
+        if (training != null) {
+            var length = Duration.ofSeconds(Long.parseLong(training));
+            var _ = server.ready().thenRun(() -> StoreTraining.startReplicating(member, length));
+        }
+        boolean repairs = member.repairsItself();
         var _ = server.fault().thenAccept(fault -> onFault(fault, repairs));
     }
 
