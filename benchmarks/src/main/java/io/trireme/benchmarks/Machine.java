@@ -3,6 +3,7 @@ package io.trireme.benchmarks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
 
 /** The machine that measures, as Linux describes it; numbers mean nothing without it. */
@@ -35,5 +36,10 @@ public final class Machine {
                 .map(line -> line.substring(line.indexOf(':') + 1).strip())
                 .findFirst()
                 .orElse("unknown");
+    }
+
+    /** The CPU time of this process, which is the client. */
+    public static Duration clientCpuTime() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
     }
 }

@@ -4,6 +4,8 @@ import io.trireme.benchmarks.load.ClosedLoop;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The calls of closed loads; client and connection have one number. */
@@ -24,8 +26,12 @@ public final class Calls {
         return (client, end) -> connections.get(client, path, status -> end.ended(status != OK));
     }
 
-    /** Creates one ConfigMap of 256 bytes of data with a deadline. Clients share connections. */
-    public ClosedLoop.Call createWithin(Duration deadline) {
+    /**
+     * Creates one ConfigMap of 256 bytes of data with a deadline. Clients share connections.
+     *
+     * @param obeys whether a rejected call ends only when its {@code Retry-After} is over
+     */
+    public ClosedLoop.Call createWithin(Duration deadline, boolean obeys) {
         var body =
                 new BodyTemplate(
                         """
@@ -39,6 +45,13 @@ public final class Calls {
                         CONFIG_MAPS,
                         body.with(made.incrementAndGet()),
                         new Receiver() {
+                            private int pauseSeconds;
+
+                            @Override
+                            public void retryAfter(int seconds) {
+                                pauseSeconds = obeys ? seconds : 0;
+                            }
+
                             @Override
                             public Optional<Duration> deadline() {
                                 return Optional.of(deadline);
@@ -46,7 +59,13 @@ public final class Calls {
 
                             @Override
                             public void ended(int status) {
-                                end.ended(status != CREATED);
+                                if (pauseSeconds == 0) {
+                                    end.ended(status != CREATED);
+                                } else {
+                                    CompletableFuture.delayedExecutor(
+                                                    pauseSeconds, TimeUnit.SECONDS)
+                                            .execute(() -> end.ended(true));
+                                }
                             }
                         });
     }

@@ -142,6 +142,10 @@ final class Http2Exchanges extends ChannelInboundHandlerAdapter {
                 int padding,
                 boolean last) {
             open.get(stream).status = AsciiString.of(headers.status()).parseInt();
+            Integer seconds = headers.getInt(HttpHeaderNames.RETRY_AFTER);
+            if (seconds != null) {
+                open.get(stream).receiver.retryAfter(seconds);
+            }
             endIf(last, stream);
         }
 

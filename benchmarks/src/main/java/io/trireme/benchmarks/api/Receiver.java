@@ -16,6 +16,9 @@ interface Receiver {
         return Optional.empty();
     }
 
+    /** The seconds of a {@code Retry-After} header. */
+    default void retryAfter(int seconds) {}
+
     /**
      * The answer has ended.
      *

@@ -5,14 +5,9 @@ import io.trireme.benchmarks.load.BadArgumentException;
 import io.trireme.chaostests.cluster.RunningCommand;
 import io.trireme.chaostests.machines.ExitHook;
 import io.trireme.chaostests.machines.FileTree;
-import io.trireme.client.ApiCall;
-import io.trireme.client.ApiUnreachableException;
-import io.trireme.client.http.HttpTransport;
-import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
 import io.trireme.common.ports.FreePorts;
 import io.trireme.config.pki.ClusterPki;
-import io.trireme.config.wait.Wait;
 
 import java.io.IOException;
 import java.net.URI;
@@ -32,14 +27,14 @@ import javax.net.ssl.SSLContext;
 
 /**
  * Three kube-apiservers, each on its own one of three etcd members, as kubeadm stacks them. Each
- * has a kube-scheduler, and there is no kube-controller-manager.
+ * has a kube-scheduler and a kube-controller-manager.
  */
 public final class StockControlPlane implements MeasuredControlPlane {
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
-    private static final Duration POLL = Duration.ofMillis(100);
+
     private static final int LOG_LINES = 10;
     private static final List<String> PROGRAMS =
-            List.of("etcd", "kube-apiserver", "kube-scheduler");
+            List.of("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler");
 
     private final Path programs;
     private final Path directory;
@@ -88,7 +83,7 @@ public final class StockControlPlane implements MeasuredControlPlane {
     /**
      * Starts all programs, and waits until they are ready.
      *
-     * @param programs the directory with etcd, kube-apiserver and kube-scheduler
+     * @param programs the directory with etcd and Kubernetes' three servers
      * @param parent gets a directory for data and logs
      */
     public static StockControlPlane start(Path programs, Path parent)
@@ -99,7 +94,7 @@ public final class StockControlPlane implements MeasuredControlPlane {
         stock.atExit.register();
         try {
             stock.startServers();
-            stock.startSchedulers();
+            stock.startLeaders();
             return stock;
         } catch (IOException | InterruptedException | RuntimeException e) {
             stock.close();
@@ -151,29 +146,46 @@ public final class StockControlPlane implements MeasuredControlPlane {
     }
 
     /**
-     * Starts a kube-scheduler at each API server, with the client rate limit lifted, and waits
-     * until one is the leader.
+     * Starts a scheduler and a controller manager at each API server, and waits for their leaders.
      */
-    private void startSchedulers() throws IOException, InterruptedException {
+    private void startLeaders() throws IOException, InterruptedException {
         for (int i = 0; i < apiServers.size(); i++) {
-            String name = "kube-scheduler-" + (i + 1);
-            Path kubeconfig = directory.resolve(name + ".kubeconfig");
-            Files.writeString(kubeconfig, kubeconfig(apiServers.get(i)));
-            run(
-                    name,
-                    List.of(
-                            programs.resolve("kube-scheduler").toString(),
-                            "--kubeconfig=" + kubeconfig,
-                            "--secure-port=0",
-                            // A leader that misses a renewal under load would exit.
-                            "--leader-elect-lease-duration=120s",
-                            "--leader-elect-renew-deadline=100s",
-                            "--kube-api-qps=100000",
-                            "--kube-api-burst=100000"));
+            Path kubeconfig =
+                    Files.writeString(
+                            directory.resolve(i + ".kubeconfig"), kubeconfig(apiServers.get(i)));
+            runElected("kube-scheduler", i, kubeconfig);
+            runElected(
+                    "kube-controller-manager",
+                    i,
+                    kubeconfig,
+                    "--root-ca-file=" + admin.ca(),
+                    "--service-account-private-key-file=" + ClusterPki.tokenKey(pki()),
+                    // The nodes have no kubelets.
+                    "--node-monitor-grace-period=12h");
         }
-        awaitOk(
-                apiServers.getFirst(),
-                "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler");
+        for (String lease : List.of("kube-scheduler", "kube-controller-manager")) {
+            awaitOk(
+                    apiServers.getFirst(),
+                    "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/" + lease);
+        }
+    }
+
+    /** Runs a program that elects a leader, with the client rate limit lifted. */
+    private void runElected(String program, int number, Path kubeconfig, String... options)
+            throws IOException {
+        var command =
+                new ArrayList<>(
+                        List.of(
+                                programs.resolve(program).toString(),
+                                "--kubeconfig=" + kubeconfig,
+                                "--secure-port=0",
+                                // A leader that misses a renewal under load would exit.
+                                "--leader-elect-lease-duration=120s",
+                                "--leader-elect-renew-deadline=100s",
+                                "--kube-api-qps=100000",
+                                "--kube-api-burst=100000"));
+        command.addAll(List.of(options));
+        run(program + "-" + number, command);
     }
 
     /** Its paths are relative to the file. */
@@ -206,28 +218,6 @@ public final class StockControlPlane implements MeasuredControlPlane {
 
     private Path log(String name) {
         return directory.resolve(name + ".log");
-    }
-
-    private void awaitOk(URI server, String path) throws IOException, InterruptedException {
-        try (var transport =
-                new HttpTransport(HttpTransportConfig.of(List.of(server), adminTls()))) {
-            Wait wait = Wait.upTo(START_LIMIT).every(POLL);
-            while (!isOk(transport, path)) {
-                requireAlive();
-                if (!wait.pause()) {
-                    throw new IOException(server + path + " did not succeed within " + START_LIMIT);
-                }
-            }
-        }
-    }
-
-    private static boolean isOk(HttpTransport transport, String path) throws InterruptedException {
-        try {
-            return transport.call(ApiCall.get(path)).success();
-        } catch (ApiUnreachableException _) {
-            // Not listening yet.
-            return false;
-        }
     }
 
     private void requireAlive() throws IOException {

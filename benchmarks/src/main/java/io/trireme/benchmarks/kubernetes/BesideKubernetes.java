@@ -1,24 +1,26 @@
 package io.trireme.benchmarks.kubernetes;
 
 import io.trireme.benchmarks.Machine;
+import io.trireme.benchmarks.controlplane.Side;
 import io.trireme.benchmarks.controlplane.StockControlPlane;
 import io.trireme.benchmarks.load.Arguments;
-import io.trireme.benchmarks.load.Markdown;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 
 /** The comparison with Kubernetes. Its arguments and method are in benchmarks/README.md. */
 public final class BesideKubernetes implements AutoCloseable {
-    private static final Duration FIRST_LOAD = Duration.ofSeconds(10);
+
     private static final Map<String, String> DEFAULTS =
             Map.ofEntries(
                     Map.entry("programs", "target/kubernetes/bin"),
@@ -44,16 +46,18 @@ public final class BesideKubernetes implements AutoCloseable {
     private final Path programs;
     private final Path parent;
     private final Map<Side, Loads> running = new EnumMap<>(Side.class);
-    private final Starts starts = new Starts();
-    private final IdleCost idleCost;
+    private final Duration idle;
     private final Results cold = new Results();
     private final Results warm = new Results();
 
     private BesideKubernetes(Arguments given) {
         this.sides = given.some("of", Side.class);
-        this.rows = given.some("rows", Row.class);
+        this.rows = EnumSet.copyOf(given.some("rows", Row.class));
         this.sizes = Sizes.of(given);
-        this.idleCost = new IdleCost(Duration.ofSeconds(given.countOrNone("idle")));
+        this.idle = Duration.ofSeconds(given.countOrNone("idle"));
+        if (idle.isZero()) {
+            rows.removeAll(Set.of(Row.IDLE_CPU, Row.IDLE_MEMORY, Row.IDLE_WRITES));
+        }
         this.timeLimit = Duration.ofMinutes(given.count("minutes"));
         this.programs = Path.of(given.values().get("programs")).toAbsolutePath();
         this.parent = given.folder().toAbsolutePath();
@@ -87,22 +91,15 @@ public final class BesideKubernetes implements AutoCloseable {
             warmUpClient(Sizes.clientWarmUp(clientWarmUpSeconds));
         }
         try {
-            for (Side side : sides) {
-                idleCost.measure(side, programs, parent);
-            }
             for (int round = 1; round <= coldRounds && hasTime(); round++) {
-                for (Side side : sides) {
-                    startAndMeasure(side, "cold " + round);
-                    if (round < coldRounds) {
-                        running.remove(side).close();
-                    }
-                }
+                close();
+                coldRound("cold " + round);
             }
             for (int round = 1; round <= warmUpRounds; round++) {
-                round(sides, repeated(), "warm-up " + round, new Results());
+                round(without(Row::isMeasuredOnce), "warm-up " + round, new Results());
             }
             for (int round = 1; round <= warmRounds; round++) {
-                round(sides, repeated(), "warm " + round, warm);
+                round(without(Row::isMeasuredOnce), "warm " + round, warm);
             }
         } finally {
             printTables();
@@ -113,45 +110,38 @@ public final class BesideKubernetes implements AutoCloseable {
     private void warmUpClient(Sizes small) throws IOException, InterruptedException {
         Side side = sides.iterator().next();
         running.put(side, Loads.open(side.start(programs, parent), small));
-        for (Row row : rows) {
+        for (Row row : without(Row::isMeasuredAlone)) {
             measure(row, side, "client warm-up", new Results());
         }
         running.remove(side).close();
     }
 
-    private void startAndMeasure(Side side, String label) throws IOException, InterruptedException {
-        long launched = System.nanoTime();
-        var controlPlane = side.start(programs, parent);
-        double readySeconds = since(launched).toMillis() / 1e3;
-        running.put(side, Loads.open(controlPlane, sizes));
-        print(label, side, "ready after " + Markdown.number(readySeconds) + " s");
-        try {
-            double first = running.get(side).createConfigMapsFor(FIRST_LOAD);
-            starts.add(side, new Starts.Start(readySeconds, first));
-            print(
-                    label,
-                    side,
-                    "first 10 s: " + Markdown.number(first) + " ConfigMap creates a second");
-        } catch (IOException | IllegalStateException e) {
-            cold.fail(Row.CONFIGMAP_PROTOBUF, side);
-            print(label, side, "first 10 s: FAILED: " + e);
+    private void coldRound(String label) throws IOException, InterruptedException {
+        for (Side side : rows.stream().anyMatch(Row::isMeasuredAlone) ? sides : Set.<Side>of()) {
+            NewCluster.measure(side, programs, parent, idle)
+                    .forEach((row, value) ->
+                            add(row, side, new Sample(value, Optional.empty()), label, cold));
         }
-        print(label, side, "the rows begin " + since(launched).toSeconds() + " s after the start");
-        round(Set.of(side), List.copyOf(rows), label, cold);
+        for (Side side : sides) {
+            running.put(side, Loads.open(side.start(programs, parent), sizes));
+            if (rows.contains(Row.FIRST_PUT_64)) {
+                measure(Row.FIRST_PUT_64, side, label, cold);
+            }
+        }
+        round(without(row -> row.isMeasuredAlone() || row == Row.FIRST_PUT_64), label, cold);
     }
 
-    private List<Row> repeated() {
-        return rows.stream().filter(row -> !row.isMeasuredOnce()).toList();
+    private List<Row> without(Predicate<Row> omitted) {
+        return rows.stream().filter(omitted.negate()).toList();
     }
 
-    /** Measures each row on these sides in turn, until the time is up. */
-    private void round(Set<Side> measured, List<Row> order, String label, Results results)
-            throws InterruptedException {
+    /** Measures each row on the sides in turn, until the time is up. */
+    private void round(List<Row> order, String label, Results results) throws InterruptedException {
         for (Row row : order) {
             if (!hasTime()) {
                 return;
             }
-            for (Side side : measured) {
+            for (Side side : sides) {
                 measure(row, side, label, results);
             }
         }
@@ -160,39 +150,45 @@ public final class BesideKubernetes implements AutoCloseable {
     private void measure(Row row, Side side, String label, Results results)
             throws InterruptedException {
         Loads loads = running.get(side);
-        var idle = Optional.ofNullable(running.get(side.other())).map(Loads::controlPlane);
-        String name = row.name().toLowerCase(Locale.ROOT);
+        var other = Optional.ofNullable(running.get(side.other())).map(Loads::controlPlane);
+
         try {
-            Sample sample = loads.measure(row, new Meter(loads.controlPlane(), idle));
-            results.add(row, side, sample);
-            print(label, side, name + ": " + sample.describe(row));
+            add(
+                    row,
+                    side,
+                    loads.measure(row, new Meter(loads.controlPlane(), other)),
+                    label,
+                    results);
         } catch (IOException | ExecutionException | RuntimeException e) {
             results.fail(row, side);
             print(
                     label,
                     side,
-                    name
-                            + ": FAILED: "
-                            + e
-                            + (e.getCause() == null ? "" : ", caused by " + e.getCause()));
+                    row,
+                    "FAILED: " + e + (e.getCause() == null ? "" : ", caused by " + e.getCause()));
         }
     }
 
-    private void print(String label, Side side, String text) {
+    private void add(Row row, Side side, Sample sample, String label, Results results) {
+        results.add(row, side, sample);
+        print(label, side, row, sample.describe(row));
+    }
+
+    private void print(String label, Side side, Row row, String text) {
         System.out.printf(
                 Locale.ROOT,
-                "%4d s  %-10s %s, %s%n",
+                "%4d s  %-10s %s, %s: %s%n",
                 since(beganNanos).toSeconds(),
                 side.title,
                 label,
+                row.name().toLowerCase(Locale.ROOT),
                 text);
     }
 
     private void printTables() {
         System.out.println("\nCold:\n\n" + cold.table(rows, sizes));
-        System.out.println("\nWarm:\n\n" + warm.table(rows, sizes));
-        System.out.println("\n" + starts.table(warm));
-        System.out.println("\n" + idleCost.table());
+        System.out.println(
+                "\nWarm:\n\n" + warm.table(Set.copyOf(without(Row::isMeasuredOnce)), sizes));
     }
 
     private boolean passed() {
@@ -214,5 +210,6 @@ public final class BesideKubernetes implements AutoCloseable {
         for (Loads loads : running.values()) {
             loads.close();
         }
+        running.clear();
     }
 }

@@ -68,14 +68,6 @@ final class Loads implements AutoCloseable {
         return controlPlane;
     }
 
-    /** Creates ConfigMaps for a time, and returns how many a second. */
-    double createConfigMapsFor(Duration length) throws IOException, InterruptedException {
-        try (var connections = connect()) {
-            return closedLoop(CLIENTS, Duration.ZERO, length, configMaps.create(connections))
-                    .value();
-        }
-    }
-
     private HttpConnections connect() throws IOException, InterruptedException {
         return HttpConnections.open(controlPlane, CLIENTS);
     }
@@ -94,7 +86,9 @@ final class Loads implements AutoCloseable {
             case SCHEDULE -> schedule(meter);
             case DROPPED_EVENTS -> droppedEvents();
             case PUT_1 -> closedLoop(1, store.puts(), meter);
-            case PUT_64 -> closedLoop(CLIENTS, store.puts(), meter);
+            case CONTROLLERS, IDLE_CPU, IDLE_MEMORY, IDLE_WRITES ->
+                    throw new IllegalArgumentException(row + " has no load");
+            case FIRST_PUT_64, PUT_64 -> closedLoop(CLIENTS, store.puts(), meter);
             case PUT_1000 -> closedLoop(1_000, store.puts(), meter);
             case RANGE -> closedLoop(1_000, store.ranges(), meter);
             case MEMORY ->
@@ -197,17 +191,16 @@ final class Loads implements AutoCloseable {
 
     private Sample closedLoop(int clients, ClosedLoop.Call call, Meter meter)
             throws IOException, InterruptedException, ExecutionException {
-        return meter.measure(() -> closedLoop(clients, LEAD, sizes.length(), call));
+        return meter.measure(() -> closedLoop(clients, sizes.length(), call));
     }
 
-    private static Work closedLoop(
-            int clients, Duration lead, Duration length, ClosedLoop.Call call)
+    private static Work closedLoop(int clients, Duration length, ClosedLoop.Call call)
             throws InterruptedException {
         var sent = new LongAdder();
         var result =
                 ClosedLoop.run(
                         clients,
-                        lead,
+                        LEAD,
                         length,
                         (client, end) -> {
                             sent.increment();

@@ -1,5 +1,6 @@
 package io.trireme.benchmarks.kubernetes;
 
+import io.trireme.benchmarks.Machine;
 import io.trireme.benchmarks.controlplane.ContextSwitches;
 import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
 
@@ -38,13 +39,13 @@ final class Meter {
     Sample measure(Load load) throws IOException, InterruptedException, ExecutionException {
         var switchesBefore = ContextSwitches.of(measured.processes());
         Duration servers = measured.cpuTime();
-        Duration client = clientCpuTime();
+        Duration client = Machine.clientCpuTime();
         Duration other = idleCpuTime();
         long start = System.nanoTime();
         Work work = load.run();
         double nanos = (double) (System.nanoTime() - start);
         servers = measured.cpuTime().minus(servers);
-        client = clientCpuTime().minus(client);
+        client = Machine.clientCpuTime().minus(client);
         other = idleCpuTime().minus(other);
         long switches = ContextSwitches.of(measured.processes()).since(switchesBefore);
         var cost =
@@ -69,9 +70,5 @@ final class Meter {
 
     private Duration idleCpuTime() throws IOException {
         return idle.isPresent() ? idle.get().cpuTime() : Duration.ZERO;
-    }
-
-    private static Duration clientCpuTime() {
-        return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
     }
 }

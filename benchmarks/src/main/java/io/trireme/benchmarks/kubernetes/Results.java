@@ -1,5 +1,6 @@
 package io.trireme.benchmarks.kubernetes;
 
+import io.trireme.benchmarks.controlplane.Side;
 import io.trireme.benchmarks.load.Markdown;
 import io.trireme.benchmarks.load.Medians;
 
@@ -102,7 +103,7 @@ final class Results {
         if (row.goal.isEmpty()) {
             return NONE;
         }
-        return (row == Row.MEMORY ? "at most " : "")
+        return (row.isCost() ? "at most " : "")
                 + BigDecimal.valueOf(row.goal.getAsDouble()).stripTrailingZeros().toPlainString();
     }
 

@@ -5,25 +5,31 @@ import java.util.OptionalDouble;
 
 /** A line of the comparison, and how many times better than Kubernetes Trireme should be. */
 enum Row {
+    CONTROLLERS(Unit.SECONDS, 1),
+    IDLE_CPU(Unit.PERCENT, 0.8),
+    IDLE_MEMORY(Unit.MEBIBYTES),
+    IDLE_WRITES(Unit.MEBIBYTES),
+
+    FIRST_PUT_64(Unit.PER_SECOND, 1),
+    PUT_1(Unit.PER_SECOND, 2),
+    PUT_64(Unit.PER_SECOND, 2),
+    PUT_1000(Unit.PER_SECOND, 3),
+    RANGE(Unit.PER_SECOND, 4),
+
     CONFIGMAP_PROTOBUF(Unit.PER_SECOND, 8),
     POD_PROTOBUF(Unit.PER_SECOND, 5),
     GET_PROTOBUF(Unit.PER_SECOND, 10),
     LIST_PROTOBUF(Unit.MILLISECONDS, 10),
     WATCH_PROTOBUF(Unit.MILLISECONDS, 10),
     NODES(Unit.PER_SECOND, 2),
-    SCHEDULE(Unit.PER_SECOND, 6),
+    SCHEDULE(Unit.PER_SECOND, 4),
     DROPPED_EVENTS(Unit.PERCENT),
-
-    PUT_1(Unit.PER_SECOND, 1),
-    PUT_64(Unit.PER_SECOND, 2),
-    PUT_1000(Unit.PER_SECOND, 2),
-    RANGE(Unit.PER_SECOND, 4),
-    /** Its ratio is Trireme's share of the peer's memory, and its goal is an upper limit. */
     MEMORY(Unit.MEBIBYTES, 0.5),
     OBJECTS(Unit.COUNT);
 
     enum Unit {
         PER_SECOND("/s"),
+        SECONDS(" s"),
         MILLISECONDS(" ms"),
         PERCENT(" %"),
         COUNT(""),
@@ -51,13 +57,28 @@ enum Row {
         this.goal = OptionalDouble.empty();
     }
 
+    /** Whether it needs a control plane that has had no load, and runs alone. */
+    boolean isMeasuredAlone() {
+        return compareTo(FIRST_PUT_64) < 0;
+    }
+
     /** Whether it has a meaning only in a cluster's first round. */
     boolean isMeasuredOnce() {
-        return this == NODES;
+        return isMeasuredAlone() || this == FIRST_PUT_64 || this == NODES;
+    }
+
+    /** Whether its ratio is Trireme's share of the peer's cost, and its goal an upper limit. */
+    boolean isCost() {
+        return isMeasuredAlone() || this == MEMORY;
     }
 
     String title(Sizes sizes) {
         return switch (this) {
+            case CONTROLLERS -> "time until a new cluster's controllers work";
+            case IDLE_CPU -> "idle CPU, of one core";
+            case IDLE_MEMORY -> "idle resident memory";
+            case IDLE_WRITES -> "idle disk writes in a day";
+            case FIRST_PUT_64 -> "etcd puts, 64 clients, as the very first load";
             case CONFIGMAP_PROTOBUF -> "create a 1 KiB ConfigMap, 64 clients";
             case POD_PROTOBUF -> "create a pod, 64 clients";
             case GET_PROTOBUF -> "GET a pod, 64 clients";
@@ -85,6 +106,6 @@ enum Row {
     }
 
     boolean isMetBy(double ratio) {
-        return this == MEMORY ? ratio <= goal.orElseThrow() : ratio >= goal.orElseThrow();
+        return isCost() ? ratio <= goal.orElseThrow() : ratio >= goal.orElseThrow();
     }
 }

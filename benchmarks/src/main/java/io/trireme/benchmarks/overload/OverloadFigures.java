@@ -1,6 +1,7 @@
 package io.trireme.benchmarks.overload;
 
 import io.trireme.benchmarks.Machine;
+import io.trireme.benchmarks.controlplane.Side;
 import io.trireme.benchmarks.load.Arguments;
 
 import java.time.Duration;
@@ -27,6 +28,10 @@ public final class OverloadFigures {
                                 Arguments.all(Phase.class),
                                 "writes",
                                 Arguments.all(RetryStorm.Writes.class),
+                                "of",
+                                Arguments.all(Side.class),
+                                "programs",
+                                "target/kubernetes/bin",
                                 "warmup",
                                 "60",
                                 "max",

@@ -1,8 +1,10 @@
 package io.trireme.benchmarks.overload;
 
+import io.trireme.benchmarks.Machine;
 import io.trireme.benchmarks.api.Calls;
 import io.trireme.benchmarks.api.HttpConnections;
-import io.trireme.benchmarks.controlplane.TriremeControlPlane;
+import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
+import io.trireme.benchmarks.controlplane.Side;
 import io.trireme.benchmarks.etcd.StoreClient;
 import io.trireme.benchmarks.load.Arguments;
 import io.trireme.benchmarks.load.ClosedLoop;
@@ -10,12 +12,17 @@ import io.trireme.benchmarks.load.Percentiles;
 import io.trireme.benchmarks.overload.RetryingWriters.Write;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Useful writes under three times the capacity, and the time to normal latency afterwards. */
 final class RetryStorm {
@@ -37,48 +44,121 @@ final class RetryStorm {
     enum Writes {
         PUT,
         TXN,
-        CREATE
+        CREATE,
+        /** By clients that wait for as long as {@code Retry-After} says. */
+        OBEYING
     }
 
+    /**
+     * One side's result.
+     *
+     * @param useful acknowledged writes a second
+     * @param recoverySeconds empty if latency did not return to normal
+     */
+    private record Result(
+            double peak,
+            double useful,
+            double attempts,
+            double serverCores,
+            double clientCores,
+            OptionalDouble recoverySeconds) {
+        String goodput() {
+            return String.format(
+                    Locale.ROOT,
+                    "%,.0f/s, %.0f %% of a peak of %,.0f/s; %,.0f attempts/s; cores: servers %.2f, clients %.2f",
+                    useful,
+                    100 * useful / peak,
+                    peak,
+                    attempts,
+                    serverCores,
+                    clientCores);
+        }
+
+        String recovery() {
+            return recoverySeconds.isEmpty()
+                    ? "over " + RECOVERY_SECONDS_MAX + " s"
+                    : String.format(Locale.ROOT, "%.1f s", recoverySeconds.getAsDouble());
+        }
+    }
+
+    private final MeasuredControlPlane servers;
     private final Duration warmUp;
     private final Duration length;
 
-    private RetryStorm(Duration warmUp, Duration length) {
-        this.warmUp = warmUp;
-        this.length = length;
+    private RetryStorm(MeasuredControlPlane servers, Arguments given) {
+        this.servers = servers;
+        this.warmUp = Duration.ofSeconds(given.count("warmup"));
+        this.length = Duration.ofSeconds(given.count("seconds"));
     }
 
+    /**
+     * Each kind of writes gets new control planes, since one that has not recovered would spoil the
+     * next.
+     */
     static List<Figure> measure(Arguments given) throws IOException, InterruptedException {
-        var storm =
-                new RetryStorm(
-                        Duration.ofSeconds(given.count("warmup")),
-                        Duration.ofSeconds(given.count("seconds")));
-        var kinds = given.some("writes", Writes.class);
+        Path programs = Path.of(given.values().get("programs")).toAbsolutePath();
         var figures = new ArrayList<Figure>();
-        try (var servers = TriremeControlPlane.start(given.folder(), List.of());
-                var store = new StoreClient(servers.pki(), servers.storePorts())) {
-            for (var kind : kinds) {
-                figures.addAll(
-                        switch (kind) {
-                            case PUT -> storm.run("etcd puts", limit -> store.writes(1, limit));
-                            case TXN ->
-                                    storm.run(
-                                            "etcd transactions",
-                                            limit -> store.writes(TRANSACTION_PUTS, limit));
-                            case CREATE -> {
-                                try (var api = HttpConnections.open(servers, CONNECTIONS)) {
-                                    yield storm.run(
-                                            "ConfigMap creates", new Calls(api)::createWithin);
-                                }
-                            }
-                        });
+        for (var kind : given.some("writes", Writes.class)) {
+            var results = new EnumMap<Side, Result>(Side.class);
+            for (Side side : given.some("of", Side.class)) {
+                try (var servers = side.start(programs, given.folder().toAbsolutePath())) {
+                    results.put(side, new RetryStorm(servers, given).run(kind));
+                }
             }
+            figures.addAll(compare(kind, results));
         }
         return figures;
     }
 
-    private List<Figure> run(String what, Function<Duration, ClosedLoop.Call> withDeadline)
-            throws InterruptedException {
+    private static List<Figure> compare(Writes kind, Map<Side, Result> results) {
+        String what =
+                switch (kind) {
+                    case PUT -> "etcd puts";
+                    case TXN -> "etcd transactions";
+                    case CREATE -> "ConfigMap creates";
+                    case OBEYING -> "ConfigMap creates that obey Retry-After";
+                };
+        var own = Optional.ofNullable(results.get(Side.TRIREME));
+        double peers =
+                Optional.ofNullable(results.get(Side.KUBERNETES)).map(Result::useful).orElse(0.0);
+        var goodput =
+                new Figure(
+                        what + ": useful writes under three times the capacity",
+                        "70 % of the peak, and more than the peer",
+                        describe(results, Result::goodput),
+                        own.filter(one -> one.useful() >= 0.7 * one.peak() && one.useful() > peers)
+                                .isPresent());
+        var recovery =
+                new Figure(
+                        what + ": normal latency after that load",
+                        "3 s",
+                        describe(results, Result::recovery),
+                        own.filter(one -> one.recoverySeconds().orElse(RECOVERY_SECONDS_MAX) <= 3)
+                                .isPresent());
+        // Clients that obey stay away for longer than that goal.
+        return kind == Writes.OBEYING ? List.of(goodput) : List.of(goodput, recovery);
+    }
+
+    private static String describe(Map<Side, Result> results, Function<Result, String> text) {
+        return results.entrySet().stream()
+                .map(one -> one.getKey().title + ": " + text.apply(one.getValue()))
+                .collect(Collectors.joining("<br>"));
+    }
+
+    private Result run(Writes kind) throws IOException, InterruptedException {
+        if (kind == Writes.PUT || kind == Writes.TXN) {
+            try (var store = new StoreClient(servers.pki(), servers.storePorts())) {
+                return run(limit -> store.writes(kind == Writes.PUT ? 1 : TRANSACTION_PUTS, limit));
+            }
+        }
+        try (var api = HttpConnections.open(servers, CONNECTIONS)) {
+            var calls = new Calls(api);
+            return run(limit -> calls.createWithin(limit, kind == Writes.OBEYING));
+        }
+    }
+
+    private Result run(Function<Duration, ClosedLoop.Call> withDeadline)
+            throws IOException, InterruptedException {
         var patient = withDeadline.apply(PATIENT);
         var half = length.dividedBy(2);
         double before = ClosedLoop.run(PEAK_CLIENTS, warmUp, half, patient).perSecond();
@@ -89,10 +169,13 @@ final class RetryStorm {
         double normalMillis = 2 * Percentiles.of(writers.run(light, half), Write::millis).p99();
 
         int earlier = writers.attempts();
+        Duration serverCpu = servers.cpuTime();
+        Duration clientCpu = Machine.clientCpuTime();
         long start = System.nanoTime();
         int acknowledged = writers.run(OVERLOAD * before, length).size();
         double seconds = Servers.secondsSince(start);
-        double useful = acknowledged / seconds;
+        double serverCores = servers.cpuTime().minus(serverCpu).toMillis() / 1e3 / seconds;
+        double clientCores = Machine.clientCpuTime().minus(clientCpu).toMillis() / 1e3 / seconds;
         double attempts = (writers.attempts() - earlier) / seconds;
         var recovery = secondsToNormal(writers, light, normalMillis);
         // The JVMs have compiled more by now, which must not count in the result's favor.
@@ -100,29 +183,13 @@ final class RetryStorm {
                 recovery.isPresent()
                         ? ClosedLoop.run(PEAK_CLIENTS, DEADLINE, half, patient).perSecond()
                         : 0;
-        double share = useful / Math.max(before, after);
-        return List.of(
-                new Figure(
-                        what + ": useful writes under three times the capacity",
-                        "70 % of the peak",
-                        String.format(
-                                Locale.ROOT,
-                                "%.0f %%: %,.0f/s of %,.0f attempts/s; peak %,.0f/s",
-                                100 * share,
-                                useful,
-                                attempts,
-                                Math.max(before, after)),
-                        share >= 0.7),
-                new Figure(
-                        what + ": normal latency after that load",
-                        "3 s",
-                        String.format(
-                                Locale.ROOT,
-                                "%s %.0f ms after %.1f s",
-                                recovery.isPresent() ? "under" : "not under",
-                                normalMillis,
-                                recovery.orElse(RECOVERY_SECONDS_MAX)),
-                        recovery.orElse(RECOVERY_SECONDS_MAX) <= 3));
+        return new Result(
+                Math.max(before, after),
+                acknowledged / seconds,
+                attempts,
+                serverCores,
+                clientCores,
+                recovery);
     }
 
     /** The time until a second begins that has no slow write and no backlog. */

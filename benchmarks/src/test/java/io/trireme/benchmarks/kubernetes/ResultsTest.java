@@ -4,10 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.benchmarks.controlplane.Side;
+
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -41,6 +42,15 @@ class ResultsTest {
                 "| GET a pod, 64 clients | 12,000/s | 1,000/s | 12.0 | 10 | yes | 0.10 / 1.50 | 2.00 / 12.0 | 0.07 / 0.15 | 1 / 1 |",
                 line(Row.GET_PROTOBUF));
         assertTrue(results.meetsGoals(Set.of(Row.GET_PROTOBUF)));
+    }
+
+    @Test
+    void ratioOfAStartIsTriremesShareOfThePeersTime() {
+        add(Row.CONTROLLERS, Side.TRIREME, 20);
+        add(Row.CONTROLLERS, Side.KUBERNETES, 10);
+
+        assertTrue(
+                line(Row.CONTROLLERS).contains("| 20.0 s | 10.0 s | 2.00 | at most 1 | **no** |"));
     }
 
     @Test
@@ -78,21 +88,6 @@ class ResultsTest {
     void rowThatWasNotMeasuredMeetsNoGoal() {
         assertTrue(line(Row.RANGE).contains("| - | - | - | 4 | - |"));
         assertFalse(results.meetsGoals(Set.of(Row.RANGE)));
-    }
-
-    @Test
-    void firstSecondsAreComparedWithTheWarmRate() {
-        add(Row.CONFIGMAP_PROTOBUF, Side.TRIREME, 1_000);
-        var starts = new Starts();
-        starts.add(Side.TRIREME, new Starts.Start(7, 200));
-        starts.add(Side.TRIREME, new Starts.Start(9, 300));
-        starts.add(Side.KUBERNETES, new Starts.Start(12, 400));
-
-        assertEquals(
-                List.of(
-                        "| Kubernetes | 12.0 s | 400/s | - | - | 1 |",
-                        "| Trireme | 8.00 s | 250/s | 1,000/s | 0.25 | 2 |"),
-                starts.table(results).lines().skip(2).toList());
     }
 
     @Test

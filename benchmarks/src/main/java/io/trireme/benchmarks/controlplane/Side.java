@@ -1,30 +1,27 @@
-package io.trireme.benchmarks.kubernetes;
+package io.trireme.benchmarks.controlplane;
 
-import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
-import io.trireme.benchmarks.controlplane.StockControlPlane;
-import io.trireme.benchmarks.controlplane.TriremeControlPlane;
 import io.trireme.benchmarks.scheduling.SchedulingClient;
 
 import java.io.IOException;
 import java.nio.file.Path;
 
 /** The compared systems, in the order in which they are started and measured. */
-enum Side {
+public enum Side {
     KUBERNETES("Kubernetes"),
     TRIREME("Trireme");
 
-    final String title;
+    public final String title;
 
     Side(String title) {
         this.title = title;
     }
 
-    Side other() {
+    public Side other() {
         return this == TRIREME ? KUBERNETES : TRIREME;
     }
 
     /** Starts the control plane and waits until its API servers and a scheduler are ready. */
-    MeasuredControlPlane start(Path programs, Path parent)
+    public MeasuredControlPlane start(Path programs, Path parent)
             throws IOException, InterruptedException {
         return this == TRIREME
                 ? TriremeControlPlane.start(parent, SchedulingClient.SETTINGS)
