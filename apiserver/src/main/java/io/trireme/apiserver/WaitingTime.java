@@ -9,7 +9,12 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class WaitingTime {
     private static final ScopedValue<WaitingTime> CURRENT = ScopedValue.newInstance();
 
-    private final AtomicLong nanos = new AtomicLong();
+    private final AtomicLong nanos;
+
+    /** Starts with a wait that is already over. */
+    public WaitingTime(long waitedNanos) {
+        this.nanos = new AtomicLong(waitedNanos);
+    }
 
     /** Runs a request's steps with this as the total of their waits. */
     public <T, X extends Throwable> T collect(ScopedValue.CallableOp<T, X> steps) throws X {

@@ -2,17 +2,18 @@ package io.trireme.apiserver.chain;
 
 import io.trireme.api.GroupResource;
 import io.trireme.api.cache.LruMaps;
-import io.trireme.api.status.ApiStatus;
+import io.trireme.api.text.Sha256;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
-import io.trireme.apiserver.flowcontrol.FlowControl;
 import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.common.overload.LoadShedder;
 import io.trireme.common.overload.LoadShedder.Ticket;
 import io.trireme.common.overload.RetryAfter;
 import io.trireme.serving.http.RequestHandler.Place;
 
+import java.nio.ByteBuffer;
+import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,7 +34,7 @@ final class LoadShedding {
     private final long waitMaxNanos;
 
     /** The user of each recent credential, so that the pods of one ServiceAccount share flows. */
-    private final Map<Integer, String> users = LruMaps.atMost(REMEMBERED_MAX);
+    private final Map<ByteBuffer, String> users = LruMaps.atMost(REMEMBERED_MAX);
 
     private final Map<FlowKey, RetryAfter> rejections = LruMaps.atMost(REMEMBERED_MAX);
 
@@ -41,9 +42,9 @@ final class LoadShedding {
      * No user can put a limit on another, and a slow webhook limits no other resource.
      *
      * @param caller a user's name, or a credential that has not been authenticated yet
+     * @param target a hash of the verb and the resource, whose names may be of any length
      */
-    private record FlowKey(
-            Object caller, String verb, GroupResource resource, String subresource) {}
+    private record FlowKey(Object caller, int target) {}
 
     LoadShedding(RequestLimits limits, LabelledMetrics metrics, LongSupplier nanoTime) {
         var shed =
@@ -59,10 +60,10 @@ final class LoadShedding {
     /** Returns a request's place, unless it is exempt. */
     Optional<Place> enter(ApiRequest request, RequestInfo info) {
         // Even a late renewal of a Lease shows that its holder is alive.
-        if (!info.resourceRequest() || info.longRunning() || info.groupResource().equals(LEASES)) {
+        if (!info.resourceRequest() || info.longRunning() || isLease(info)) {
             return Optional.empty();
         }
-        var ticket = shedder.enter(flow(request, info), request.body().length);
+        var ticket = shedder.enter(flow(request, info), sizeBytes(request));
         return Optional.of(
                 new Place(
                         ticket,
@@ -70,36 +71,62 @@ final class LoadShedding {
     }
 
     void authenticated(ApiRequest request, User user) {
-        int credential = credential(request);
+        var credential = credential(request);
         if (!user.name().equals(users.get(credential))) {
             users.put(credential, user.name());
         }
     }
 
-    /** The rejection of a request by any limit, with its flow's {@link RetryAfter}. */
-    ApiStatus reject(ApiRequest request, RequestInfo info) {
+    /** The {@link RetryAfter} of a request that any limit has rejected. */
+    int retryAfterSeconds(ApiRequest request, RequestInfo info) {
         long now = nanoTime.getAsLong();
-        return FlowControl.tooManyRequests(
-                rejections
+        return isLease(info)
+                ? 1
+                : rejections
                         .computeIfAbsent(flow(request, info), _ -> new RetryAfter(now))
-                        .next(now));
+                        .next(now);
+    }
+
+    private static boolean isLease(RequestInfo info) {
+        return info.groupResource().equals(LEASES);
+    }
+
+    private static int sizeBytes(ApiRequest request) {
+        int[] size = {
+            request.body().length + request.path().length() + request.query().raw().length()
+        };
+        request.headers().forEach((name, value) -> size[0] += name.length() + value.length());
+        return size[0];
     }
 
     private FlowKey flow(ApiRequest request, RequestInfo info) {
-        Integer credential = credential(request);
+        var credential = credential(request);
         return new FlowKey(
                 Objects.requireNonNullElse(users.get(credential), credential),
-                info.verb(),
-                info.groupResource(),
-                info.subresource());
+                Objects.hash(info.verb(), info.groupResource(), info.subresource()));
     }
 
-    /** A hash, so that no token is kept. A collision only makes two callers share a limit. */
-    private static int credential(ApiRequest request) {
-        return Objects.hash(
-                request.clientCertificate(),
-                request.headers().first("Authorization"),
-                request.headers().first("Impersonate-User"));
+    /**
+     * A digest, so that no token is kept. The TLS handshake has proved that the caller has the key.
+     */
+    private static ByteBuffer credential(ApiRequest request) {
+        byte[] key =
+                request.clientCertificate()
+                        .map(one -> one.getPublicKey().getEncoded())
+                        .orElse(new byte[0]);
+        return ByteBuffer.wrap(
+                Sha256.of(
+                        String.join(
+                                "\n",
+                                Base64.getEncoder().encodeToString(key),
+                                request.headers().first("Authorization").orElse(""),
+                                request.headers().first("Impersonate-User").orElse(""),
+                                BearerProtocol.token(request).orElse(""))));
+    }
+
+    /** How long this thread's request was held before it got the thread. */
+    static long heldNanos() {
+        return LoadShedder.findCurrent().map(Ticket::heldNanos).orElse(0L);
     }
 
     /** Whether this thread's request was shed, or its client has given up. */

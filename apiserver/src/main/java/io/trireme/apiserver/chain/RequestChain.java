@@ -173,7 +173,9 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
 
     private void serve(ApiRequest request, Target target, Identity identity, boolean inProcess)
             throws IOException, InterruptedException {
-        long start = System.nanoTime();
+        long heldNanos = inProcess ? 0 : LoadShedding.heldNanos();
+        long start = System.nanoTime() - heldNanos;
+        var waits = new WaitingTime(heldNanos);
         String id = auditId(request);
         RequestInfo info;
         try {
@@ -184,16 +186,15 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         }
         boolean served = info.resourceRequest() && isServed.test(info);
         if (!inProcess && LoadShedding.mustDrop()) {
-            var rejection = failures.of(shedding.reject(request, info), request);
+            var rejection = rejection(FlowControl.tooManyRequests(), request, info);
             metrics.terminated(request, info, served, rejection.status());
-            metrics.done(request, info, served, rejection.status(), 0, new WaitingTime());
+            metrics.done(request, info, served, rejection.status(), heldNanos, waits);
             target.send(withId(rejection, id, UnaryOperator.identity()));
             return;
         }
         int code = 0;
         var audit = auditor.begin(id, request, info);
         boolean bodyPending = false;
-        var waits = new WaitingTime();
         try (var held = new Held(inProcess ? Optional.empty() : Optional.of(target))) {
             var answer =
                     audit.responding(
@@ -275,7 +276,9 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
                         NodeCredential.find(caller, request)
                                 .ifPresent(credential -> nodeStreams.add(client, credential)));
             }
-            findTimeout(request, info).ifPresent(deadline::shorten);
+            long heldNanos = held.client.isPresent() ? LoadShedding.heldNanos() : 0;
+            findTimeout(request, info)
+                    .ifPresent(timeout -> deadline.shorten(timeout.minusNanos(heldNanos)));
             return ScopedValue.where(TimeLeft.CURRENT, deadline)
                     .call(() ->
                             audit.annotations()
@@ -287,8 +290,8 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
             boolean late = deadline.hasExpired();
             boolean rejected = reply.status() == 429 && !held.admitted;
             held.terminated = late || e instanceof InterruptedException || rejected;
-            if (rejected && held.client.isPresent()) {
-                reply = failures.of(shedding.reject(request, info), request);
+            if (rejected && held.client.isPresent() && e instanceof ApiStatusException limit) {
+                reply = rejection(limit, request, info);
             }
             if (reply.status() == 500 && !(e instanceof ApiStatusException)) {
                 audit.panicked();
@@ -298,6 +301,13 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
                     ? failures.of(StatusReplies.timeout(), request)
                     : reply;
         }
+    }
+
+    private ApiReply rejection(ApiStatusException limit, ApiRequest request, RequestInfo info) {
+        return failures.of(
+                ApiStatus.tooManyRequests(
+                        limit.status().message(), shedding.retryAfterSeconds(request, info)),
+                request);
     }
 
     /** A long-running request has no deadline, and a proxy passes the parameter on. */

@@ -51,12 +51,8 @@ public final class FlowControl {
 
     /** The rejection of a request by any concurrency limit. */
     public static ApiStatusException tooManyRequests() {
-        return new ApiStatusException(tooManyRequests(1));
-    }
-
-    public static ApiStatus tooManyRequests(int retryAfterSeconds) {
-        return ApiStatus.tooManyRequests(
-                "Too many requests, please try again later.", retryAfterSeconds);
+        return new ApiStatusException(
+                ApiStatus.tooManyRequests("Too many requests, please try again later."));
     }
 
     /** Finds the first matching schema. A user without the usual groups gets catch-all. */

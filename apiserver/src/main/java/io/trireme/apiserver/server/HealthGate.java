@@ -110,7 +110,8 @@ final class HealthGate implements RequestHandler, AutoCloseable {
 
     @Override
     public Optional<Place> enter(ApiRequest request) {
-        return api.enter(request);
+        // A request that must go elsewhere does not wait behind those that hang.
+        return health.get().shouldYield() ? Optional.empty() : api.enter(request);
     }
 
     @Override

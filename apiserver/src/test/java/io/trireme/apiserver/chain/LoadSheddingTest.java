@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 
 final class LoadSheddingTest {
     private static final String PODS = "/api/v1/pods";
+    private static final String LEASE = "/apis/coordination.k8s.io/v1/namespaces/a/leases/a";
     private static final Duration WAIT_MAX = Duration.ofSeconds(15);
 
     private long seconds;
@@ -55,10 +56,12 @@ final class LoadSheddingTest {
     }
 
     private int reject(String token) {
-        var request = request(token, PODS);
-        var status = shedding.reject(request, RequestInfo.of(request));
-        assertEquals(429, status.code());
-        return status.details().orElseThrow().retryAfterSeconds();
+        return reject(token, PODS);
+    }
+
+    private int reject(String token, String path) {
+        var request = request(token, path);
+        return shedding.retryAfterSeconds(request, RequestInfo.of(request));
     }
 
     @Test
@@ -72,13 +75,7 @@ final class LoadSheddingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "/apis/coordination.k8s.io/v1/namespaces/a/leases/a",
-                "/readyz",
-                "/trireme/v1/cluster",
-                "/api/v1/watch/pods"
-            })
+    @ValueSource(strings = {LEASE, "/readyz", "/trireme/v1/cluster", "/api/v1/watch/pods"})
     void exemptRequestIsNeverShed(String path) {
         assertEquals(Optional.empty(), enter("a", path));
     }
@@ -108,11 +105,51 @@ final class LoadSheddingTest {
         var told = new TreeSet<Integer>();
         for (; seconds < 100; seconds++) {
             IntStream.range(0, 10).forEach(_ -> told.add(reject("noisy")));
+            IntStream.range(0, 10).forEach(_ -> assertEquals(1, reject("noisy", LEASE)));
         }
 
         assertEquals(List.of(1, 2, 4, 8, 16, 32), List.copyOf(told));
         assertEquals(1, reject("quiet"));
         seconds += 64;
         assertEquals(1, reject("noisy"));
+    }
+
+    @Test
+    void strangerEntersNoFlowOfAnother() {
+        assertEquals("Aa".hashCode(), "BB".hashCode());
+        shedding.authenticated(request("Aa", PODS), User.of("admin"));
+        var browser =
+                HttpHeaders.of("Upgrade", "websocket")
+                        .and(
+                                "Sec-WebSocket-Protocol",
+                                "v1, base64url.bearer.authorization.k8s.io.QWE");
+        shedding.authenticated(ApiRequest.get(PODS).withHeaders(browser), User.of("admin"));
+        overload("Aa");
+
+        assertTrue(runs("BB", PODS));
+        var anonymous = ApiRequest.get(PODS);
+        var place = shedding.enter(anonymous, RequestInfo.of(anonymous)).orElseThrow();
+        assertTrue(place.ticket().admitted().getNow(false));
+    }
+
+    @Test
+    void holdIsTimed() {
+        overload("noisy");
+        var ticket = enter("noisy", PODS).orElseThrow().ticket();
+        seconds += 3;
+        ticket.expire();
+
+        assertEquals(3_000_000_000L, ticket.call(LoadShedding::heldNanos));
+    }
+
+    @Test
+    void headersCountAmongTheBytesThatWait() {
+        String token = "x".repeat(60_000);
+        overload(token);
+        var oldest = enter(token, PODS).orElseThrow().ticket();
+
+        IntStream.range(0, 600).forEach(_ -> assertFalse(runs(token, PODS)));
+
+        assertFalse(oldest.admitted().getNow(true));
     }
 }

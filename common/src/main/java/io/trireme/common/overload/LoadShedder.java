@@ -96,11 +96,12 @@ public final class LoadShedder {
         void start(Ticket ticket, long now) {
             running++;
             ticket.state = State.RUNNING;
-            ticket.startedNanos = now;
+            ticket.dequeuedNanos = now;
         }
 
         Ticket dequeue(Ticket ticket) {
             waiting.remove(ticket);
+            ticket.dequeuedNanos = nanoTime.getAsLong();
             waitingBytes -= ticket.sizeBytes;
             return ticket;
         }
@@ -170,7 +171,7 @@ public final class LoadShedder {
         private final long arrivedNanos = nanoTime.getAsLong();
         private final CompletableFuture<Boolean> admitted = new CompletableFuture<>();
         private final AtomicBoolean counted = new AtomicBoolean();
-        private long startedNanos;
+        private volatile long dequeuedNanos = arrivedNanos;
         private OptionalLong rejectionNanos = OptionalLong.empty();
         private volatile State state = State.WAITING;
         private volatile boolean abandoned;
@@ -191,6 +192,11 @@ public final class LoadShedder {
          */
         public OptionalLong rejectionNanos() {
             return rejectionNanos;
+        }
+
+        /** How long it waited until it was admitted or shed. */
+        public long heldNanos() {
+            return dequeuedNanos - arrivedNanos;
         }
 
         /** Sheds the request if it still waits. */
@@ -270,7 +276,7 @@ public final class LoadShedder {
             state = State.ENDED;
             flow.running--;
             if (!abandoned && !flow.waiting.isEmpty()) {
-                flow.limit.succeeded(now - startedNanos);
+                flow.limit.succeeded(now - dequeuedNanos);
             }
             return flow.dispatch(now);
         }
