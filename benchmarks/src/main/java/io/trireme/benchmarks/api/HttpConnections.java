@@ -52,6 +52,7 @@ public final class HttpConnections implements AutoCloseable {
             new MultiThreadIoEventLoopGroup(EVENT_LOOPS, NioIoHandler.newFactory());
     private final List<URI> servers;
     private final List<Channel> channels = new ArrayList<>();
+    private volatile Optional<String> impersonated = Optional.empty();
 
     /**
      * A whole response.
@@ -147,6 +148,20 @@ public final class HttpConnections implements AutoCloseable {
                 .channel();
     }
 
+    /** From now on, acts as a user whom priority and fairness does not exempt. */
+    public void becomeOrdinaryUser() throws InterruptedException {
+        call(
+                        HttpMethod.POST,
+                        "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
+                        """
+                        {"apiVersion":"rbac.authorization.k8s.io/v1","kind":"ClusterRoleBinding","metadata":{"name":"ordinary"},
+                         "roleRef":{"apiGroup":"rbac.authorization.k8s.io","kind":"ClusterRole","name":"cluster-admin"},
+                         "subjects":[{"apiGroup":"rbac.authorization.k8s.io","kind":"User","name":"ordinary"}]}
+                        """)
+                .require(HttpResponseStatus.CREATED.code());
+        impersonated = Optional.of("ordinary");
+    }
+
     public int count() {
         return channels.size();
     }
@@ -221,6 +236,7 @@ public final class HttpConnections implements AutoCloseable {
                 .set(HttpHeaderNames.HOST, server(connection).getAuthority())
                 .set(HttpHeaderNames.ACCEPT, mediaType)
                 .set(HttpHeaderNames.CONTENT_LENGTH, body.length);
+        impersonated.ifPresent(user -> request.headers().set("Impersonate-User", user));
         if (body.length > 0) {
             request.headers().set(HttpHeaderNames.CONTENT_TYPE, mediaType);
         }

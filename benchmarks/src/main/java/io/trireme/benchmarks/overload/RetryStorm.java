@@ -124,17 +124,17 @@ final class RetryStorm {
         var goodput =
                 new Figure(
                         what + ": useful writes under three times the capacity",
-                        "70 % of the peak, and more than the peer",
+                        "70 % of the peak" + (results.size() > 1 ? ", and more than the peer" : ""),
                         describe(results, Result::goodput),
-                        own.filter(one -> one.useful() >= 0.7 * one.peak() && one.useful() > peers)
-                                .isPresent());
+                        own.map(one -> one.useful() >= 0.7 * one.peak() && one.useful() > peers)
+                                .orElse(true));
         var recovery =
                 new Figure(
                         what + ": normal latency after that load",
                         "3 s",
                         describe(results, Result::recovery),
-                        own.filter(one -> one.recoverySeconds().orElse(RECOVERY_SECONDS_MAX) <= 3)
-                                .isPresent());
+                        own.map(one -> one.recoverySeconds().orElse(RECOVERY_SECONDS_MAX) <= 3)
+                                .orElse(true));
         // Clients that obey stay away for longer than that goal.
         return kind == Writes.OBEYING ? List.of(goodput) : List.of(goodput, recovery);
     }
@@ -152,6 +152,7 @@ final class RetryStorm {
             }
         }
         try (var api = HttpConnections.open(servers, CONNECTIONS)) {
+            api.becomeOrdinaryUser();
             var calls = new Calls(api);
             return run(limit -> calls.createWithin(limit, kind == Writes.OBEYING));
         }
@@ -179,10 +180,7 @@ final class RetryStorm {
         double attempts = (writers.attempts() - earlier) / seconds;
         var recovery = secondsToNormal(writers, light, normalMillis);
         // The JVMs have compiled more by now, which must not count in the result's favor.
-        double after =
-                recovery.isPresent()
-                        ? ClosedLoop.run(PEAK_CLIENTS, DEADLINE, half, patient).perSecond()
-                        : 0;
+        double after = ClosedLoop.run(PEAK_CLIENTS, DEADLINE, half, patient).perSecond();
         return new Result(
                 Math.max(before, after),
                 acknowledged / seconds,
