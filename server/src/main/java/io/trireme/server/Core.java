@@ -106,16 +106,9 @@ record Core(
         var _ = encryption.fault().thenAccept(store.fault()::complete);
         encryption.start();
         var backups = features.add(ScheduledBackups.start(config, store, clock));
-        var archive = features.closing(Archive.of(config, store, encryption, backups, clock));
-        // An archive that goes on catches up from the history; a new one must see the first writes.
-        if (member.founding().hasHappened()) {
-            features.addWork(() -> {
-                archive.start();
-                return () -> {};
-            });
-        } else {
-            archive.start();
-        }
+        // Not after readiness: a key rotation may compact the history before, and readiness may
+        // never come.
+        var archive = features.closing(Archive.start(config, store, encryption, backups, clock));
         if (config.etcd().isPresent()) {
             var etcdConfig = ComponentConfigs.etcd(config, config.etcd().get());
             var etcd = features.closing(EtcdServer.open(etcdConfig, store));

@@ -111,24 +111,24 @@ public final class Archive implements AutoCloseable {
     /**
      * @param store the store without decryption
      */
-    public static Archive of(
+    public static Archive start(
             ServerConfig config,
             Store store,
             Encryption encryption,
             ScheduledBackups backups,
             InstantSource clock) {
         return new Archive(
-                config,
-                store,
-                encryption,
-                backups,
-                clock,
-                path -> DataDisk.space(path).freeBytes(),
-                Storage::open);
+                        config,
+                        store,
+                        encryption,
+                        backups,
+                        clock,
+                        path -> DataDisk.space(path).freeBytes(),
+                        Storage::open)
+                .start();
     }
 
-    /** Starts its threads, once. */
-    public Archive start() {
+    Archive start() {
         if (config.backups().archive().isOn()) {
             following.start();
             maintenance.start();

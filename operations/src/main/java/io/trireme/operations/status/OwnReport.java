@@ -49,7 +49,6 @@ public final class OwnReport {
     private WriteRates writes = WriteRates.NONE;
 
     public OwnReport(ServerConfig config, String release, RatisStore store, OwnHealth health) {
-
         this.config = config;
         this.release = release;
         this.store = store;

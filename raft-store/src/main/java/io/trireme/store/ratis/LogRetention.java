@@ -53,7 +53,6 @@ final class LogRetention {
      */
     static Optional<Long> plan(
             NavigableMap<Long, Long> segmentBytes, long firstNeeded, long keptBytes) {
-
         long bytes = 0;
         for (var segment : segmentBytes.headMap(firstNeeded, false).reversed().entrySet()) {
             bytes += segment.getValue();

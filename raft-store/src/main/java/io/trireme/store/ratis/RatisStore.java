@@ -587,10 +587,14 @@ public final class RatisStore implements Store {
      * others have removed is stopped too, and hears of that cause within the delay.
      */
     private void onRatisStop() {
-        if (member != null && !serving.isClosed()) {
-            var stopped = new IllegalStateException("Ratis stopped the member; see the log above");
-            CompletableFuture.delayedExecutor(10, TimeUnit.SECONDS).execute(() -> onFault(stopped));
-        }
+        CompletableFuture.delayedExecutor(10, TimeUnit.SECONDS)
+                .execute(() -> {
+                    if (member != null && !serving.isClosed()) {
+                        onFault(
+                                new IllegalStateException(
+                                        "Ratis stopped the member; see the log above"));
+                    }
+                });
     }
 
     private void onFault(Throwable cause) {

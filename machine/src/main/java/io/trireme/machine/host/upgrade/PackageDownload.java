@@ -57,7 +57,6 @@ record PackageDownload(AdminClient.Connector connector, String sha256, long byte
 
     private void copy(UpgradeClient client, Path file, Consumer<String> progress)
             throws IOException, InterruptedException {
-
         try (var out = new FileOutputStream(file.toFile())) {
             for (long offset = 0; offset < bytes; ) {
                 byte[] part = client.download(sha256, offset);

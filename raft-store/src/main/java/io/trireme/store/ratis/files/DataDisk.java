@@ -16,8 +16,10 @@ import java.util.stream.Stream;
 /**
  * The disk that a data folder lies on, and whether it is to blame for a failure: what breaks on a
  * full disk looks like damage.
+ *
+ * @param disk an existing directory on the disk
  */
-public final class DataDisk {
+public record DataDisk(Path folder, Path disk, long roomMinBytes) {
     /**
      * What is free when a member starts, and stays free beside a backup: RocksDB's code of 17 MB,
      * which each start unpacks, a write buffer and segments of the log. Without a limit, a member
@@ -28,19 +30,6 @@ public final class DataDisk {
     /** ENOSPC and EDQUOT, where the system speaks English. */
     private static final List<String> FULL =
             List.of("No space left on device", "Disk quota exceeded");
-
-    private final Path folder;
-    private final Path disk;
-    private final long roomMinBytes;
-
-    /**
-     * @param disk an existing directory on the disk
-     */
-    public DataDisk(Path folder, Path disk, long roomMinBytes) {
-        this.folder = folder;
-        this.disk = disk;
-        this.roomMinBytes = roomMinBytes;
-    }
 
     /**
      * @param folder may not be there yet

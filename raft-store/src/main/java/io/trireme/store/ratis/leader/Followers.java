@@ -53,7 +53,6 @@ public final class Followers {
     public void add(LogAppender appender) {
         appenders.removeIf(old -> old.getFollowerId().equals(appender.getFollowerId()));
         appenders.add(appender);
-
         emptied.remove(appender.getFollowerId());
     }
 
@@ -88,7 +87,6 @@ public final class Followers {
      * another message and was lost.
      */
     public void answered(FollowerInfo follower) {
-
         for (LogAppender appender : appenders) {
             if (appender.getFollowerId().equals(follower.getId()) && lags(appender)) {
                 announce(appender.getRaftLog().getLastCommittedIndex());

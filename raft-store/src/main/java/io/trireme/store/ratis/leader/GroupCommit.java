@@ -75,7 +75,6 @@ public final class GroupCommit {
         }
 
         int commandCount() {
-
             var header =
                     entry.substring(0, Math.min(entry.size(), EntryCodec.ENTRY_OVERHEAD_BYTES));
             return EntryCodec.commandCount(Bytes.wrap(header.toByteArray()));
@@ -138,7 +137,6 @@ public final class GroupCommit {
      */
     CompletableFuture<Committed> submit(RaftServer server, ByteString entry) {
         var proposal = new Proposal(entry, nanoTime.getAsLong(), new CompletableFuture<>());
-        List<Proposal> next;
         lock.lock();
         try {
             if (waitingBytes + proposal.sizeBytes() > waitingBytesMax) {
@@ -150,13 +148,16 @@ public final class GroupCommit {
             waiting.add(proposal);
             waitingBytes += proposal.sizeBytes();
             delay.joined();
-            next = take(server);
+            if (inFlight >= depth.getAsInt()) {
+                dropLate(server);
+                return proposal.answer();
+            }
+            inFlight++;
         } finally {
             lock.unlock();
         }
-        if (!next.isEmpty()) {
-            sender.execute(() -> send(server, next));
-        }
+        // The sender forms the group, so that all that comes during a sync shares the next one.
+        sender.execute(() -> send(server, next(server, List.of(), 0)));
         return proposal.answer();
     }
 

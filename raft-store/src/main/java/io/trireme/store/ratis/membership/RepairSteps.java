@@ -81,7 +81,6 @@ public record RepairSteps(StoreConfig config, DataFolder folder, RemoteGroup gro
     /** Adds this running server as a learner, and waits until it has stored that membership. */
     public Optional<String> add(RepairRecord repair)
             throws IOException, InterruptedException, Abandoned {
-
         return step((leader, view) -> {
             RepairPlan plan = RepairPlan.add(view, repair.member(), isUndisturbed(repair, leader));
             boolean copying =

@@ -140,7 +140,6 @@ public final class ReplicatedMembers implements Members {
     }
 
     private MembershipOutcome change(MemberChange change) {
-
         var attempts = new Attempts(limit);
         return run(change, attempts).orElseThrow(attempts::failure);
     }

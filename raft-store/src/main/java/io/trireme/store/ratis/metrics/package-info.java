@@ -1,2 +1,2 @@
-/** A member's metrics, under etcd's names, and Ratis' own metrics. */
+/** A member's metrics, under etcd's names. */
 package io.trireme.store.ratis.metrics;

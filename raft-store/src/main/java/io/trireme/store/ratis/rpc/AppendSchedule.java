@@ -103,6 +103,11 @@ final class AppendSchedule {
         ahead = OptionalLong.of(index);
     }
 
+    /** The entries that were to go ahead must wait until none are under way. */
+    void withdrawn() {
+        ended(Send.ENTRIES, false);
+    }
+
     private void ended(Send message, boolean accepted) {
         if (message == Send.HEARTBEAT) {
             heartbeatUnderWay = false;

@@ -31,8 +31,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -63,7 +63,7 @@ final class StoreLogAppender extends LogAppenderBase {
     /** Its monitor also guards changes of the follower's next index. */
     private final AppendSchedule schedule;
 
-    private final Set<Future<?>> entriesUnderWay = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<?>> entriesUnderWay = ConcurrentHashMap.newKeySet();
 
     /** Whether the follower has this history. After a failure it may be another process. */
     private volatile boolean compared;
@@ -202,6 +202,17 @@ final class StoreLogAppender extends LogAppenderBase {
                 request(heartbeat, ahead.orElse(getFollower().getNextIndex()));
         // Entries that were read after this member was deposed may be those of its successor.
         if (!isRunning()) {
+            return;
+        }
+        // If it overtook another message, Ratis would forget the configuration when that one
+        // arrives.
+        if (ahead.isPresent()
+                && request.getEntriesList().stream()
+                        .anyMatch(LogEntryProto::hasConfigurationEntry)) {
+            synchronized (schedule) {
+                schedule.withdrawn();
+            }
+            wakeups.release();
             return;
         }
         var sent = Sent.of(kind, ahead.isPresent(), request);

@@ -184,7 +184,6 @@ final class BackgroundWork implements AutoCloseable {
 
     /** A checkpoint that is due goes between two steps: else the log would grow on. */
     private void deleteInSteps() {
-
         while (!thread.isShutdown()) {
             if (!checkpointing.isDone()) {
                 deleteCompacted();

@@ -28,7 +28,6 @@ public final class LeaseClock {
 
     /** The leases of rows that this member did not apply one by one. */
     public synchronized void restart(List<Lease> all) {
-
         leases.clear();
         all.forEach(this::put);
     }
@@ -39,7 +38,6 @@ public final class LeaseClock {
      * @param lease the lease after it, if it did not end
      */
     public synchronized void applied(LeaseChange change, Optional<Lease> lease) {
-
         Running before = leases.remove(change.id());
         if (lease.isPresent() && before != null && !change.begins()) {
             leases.put(change.id(), new Running(lease.get(), before.endNanos()));

@@ -1,5 +1,7 @@
 package io.trireme.store.ratis.transport;
 
+import io.trireme.store.ratis.config.StoreLimits;
+
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.Proxy;
@@ -19,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
  * is free or new. One is opened at a time, whatever becomes of the call that it was begun for.
  */
 final class ConnectionPool implements AutoCloseable {
-    /** A member has four or five calls to another under way; more only while that is silent. */
-    static final int CONNECTIONS_MAX = 16;
+    /** The entries of a member's two proposers, and its few other calls. */
+    static final int CONNECTIONS_MAX = 2 * StoreLimits.PIPELINE_DEPTH_MAX + 8;
 
     static final int WAITING_MAX = 256;
 

@@ -74,7 +74,11 @@ final class TlsStream extends InputStream {
     }
 
     private void unwrap() throws IOException {
-        Status status = engine.unwrap(received, plain.compact()).getStatus();
+        var result = engine.unwrap(received, plain.compact());
+        Status status =
+                result.getHandshakeStatus() == HandshakeStatus.FINISHED
+                        ? Status.OK
+                        : result.getStatus();
         plain.flip();
         if (status == Status.BUFFER_OVERFLOW) {
             throw new SSLException("a record is too large");

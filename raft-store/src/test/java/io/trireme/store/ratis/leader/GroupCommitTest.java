@@ -41,6 +41,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -69,6 +70,7 @@ class GroupCommitTest {
     private final AtomicLong now = new AtomicLong(7);
     private final GroupCommit commits = commits(LIMIT_MILLIS);
     private int depth = 1;
+    private Executor sender = Runnable::run;
 
     private record Logged(
             RaftClientRequest request, CompletableFuture<RaftClientReply> answer, Thread thread) {
@@ -104,7 +106,7 @@ class GroupCommitTest {
                 () -> depth,
                 timeouts(limitMillis),
                 now::get,
-                Runnable::run);
+                task -> sender.execute(task));
     }
 
     private static StoreTimeouts timeouts(long attemptMillis) {
@@ -299,6 +301,20 @@ class GroupCommitTest {
         log.getFirst().commit();
 
         assertEquals(List.of(3L, 4L), awaitLogged(3).sequences());
+    }
+
+    @Test
+    void whatComesDuringASyncSharesOneGroupAlsoInAPipeline() {
+        depth = 4;
+        var queued = new ArrayList<Runnable>();
+        sender = queued::add;
+        for (long sequence = 1; sequence <= 3; sequence++) {
+            var _ = propose(sequence);
+        }
+
+        queued.forEach(Runnable::run);
+
+        assertEquals(List.of(List.of(1L, 2L, 3L)), log.stream().map(Logged::sequences).toList());
     }
 
     @Test

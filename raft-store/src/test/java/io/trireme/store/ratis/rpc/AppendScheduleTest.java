@@ -130,6 +130,19 @@ class AppendScheduleTest {
     }
 
     @Test
+    void withdrawnEntriesGoOnceNoneAreUnderWay() {
+        depth = 4;
+        sendUpTo(5);
+        schedule.sent(ENTRIES, 0);
+
+        schedule.withdrawn();
+
+        assertEquals(Optional.empty(), schedule.due(5, 9, 0));
+        schedule.accepted(ENTRIES);
+        assertEquals(Optional.of(ENTRIES), schedule.due(6, 9, 0));
+    }
+
+    @Test
     void messagesThatFailTogetherCauseOnePause() {
         depth = 4;
         List.of(5L, 6L, 7L).forEach(this::sendUpTo);
