@@ -19,6 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,7 +74,9 @@ public final class StoreTraining {
         var ports = new FreePorts(RandomGenerator.getDefault());
         var peers = new TreeMap<String, InetSocketAddress>();
         for (int i = 0; i < MEMBERS; i++) {
-            peers.put("training-" + i, new InetSocketAddress("127.0.0.1", ports.next()));
+            peers.put(
+                    "training-" + i,
+                    new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), ports.next()));
         }
         var members = new ArrayList<RatisStore>();
         try {

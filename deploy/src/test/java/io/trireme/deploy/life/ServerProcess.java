@@ -128,7 +128,7 @@ public final class ServerProcess {
         var _ = encryption.fault().thenAccept(fault::complete);
         encryption.start();
         backups = own(ScheduledBackups.start(config, store, clock));
-        archive = own(Archive.of(config, store, encryption, backups, clock).start());
+        archive = own(Archive.start(config, store, encryption, backups, clock));
         objects = new KubernetesApi(encryption.store());
         routes = objects;
         sources.addAll(

@@ -196,6 +196,7 @@ final class StoreLogAppender extends LogAppenderBase {
         failed(kind, cause);
     }
 
+    @SuppressWarnings("UndefinedEquals") // a message is known by its identity
     private void append(Send kind, OptionalLong ahead) throws IOException {
         boolean heartbeat = kind == Send.HEARTBEAT;
         AppendEntriesRequestProto request =
