@@ -1,6 +1,7 @@
 package io.trireme.deploy.life.raft;
 
 import io.trireme.deploy.life.runtime.Replaces;
+import io.trireme.deploy.life.runtime.Scheduler;
 import io.trireme.store.ratis.leader.OwnDivision;
 
 import org.apache.ratis.conf.Parameters;
@@ -9,12 +10,18 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.util.IOUtils;
+import org.apache.ratis.util.TimeDuration;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** The replacements for the store's calls that create Ratis' server, or reach into it. */
 public final class RatisCalls {
@@ -75,5 +82,18 @@ public final class RatisCalls {
     @Replaces("java.util.concurrent.Executors")
     public static ExecutorService newSingleThreadExecutor(ThreadFactory threads) {
         return Executors.newVirtualThreadPerTaskExecutor();
+    }
+
+    @Replaces("org.apache.ratis.util.IOUtils")
+    public static <T> T getFromFuture(
+            CompletableFuture<T> future, Supplier<Object> name, TimeDuration timeout)
+            throws IOException {
+        try {
+            Scheduler.current()
+                    .await(Duration.ofNanos(timeout.toLong(TimeUnit.NANOSECONDS)), future::isDone);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return IOUtils.getFromFuture(future, name, TimeDuration.ZERO);
     }
 }

@@ -99,9 +99,9 @@ class DataDiskTest {
     @Test
     void folderThatCannotBeClaimedIsNotCalledDamaged() throws IOException {
         Path data = Files.createDirectory(config().dataFolder());
-        Files.createSymbolicLink(data.resolve("member.new"), FULL);
+        Files.createDirectories(data.resolve("member.new/obstacle"));
         var failure = assertThrows(DataFolderException.class, () -> DataFolder.open(config()));
-        assertTrue(roomy().findFull(failure).isPresent(), failure.toString());
+        assertTrue(scarce().findFull(failure).isPresent(), failure.toString());
     }
 
     @Test
