@@ -67,8 +67,9 @@ final class PipelineIT {
                 written += writer.get();
             }
             var last = new Revision(before + written);
+            // A hash is local, so each member must have caught up before.
+            group.open().forEach(store -> assertEquals(last, store.currentRevision()));
             for (RatisStore store : group.open()) {
-                assertEquals(last, store.currentRevision());
                 assertEquals(stores.getFirst().hash(last), store.hash(last));
             }
         }
