@@ -236,7 +236,7 @@ public final class HttpConnections implements AutoCloseable {
                 .set(HttpHeaderNames.HOST, server(connection).getAuthority())
                 .set(HttpHeaderNames.ACCEPT, mediaType)
                 .set(HttpHeaderNames.CONTENT_LENGTH, body.length);
-        impersonated.ifPresent(user -> request.headers().set("Impersonate-User", user));
+        impersonated.ifPresent(user -> request.headers().set("impersonate-user", user));
         if (body.length > 0) {
             request.headers().set(HttpHeaderNames.CONTENT_TYPE, mediaType);
         }
