@@ -17,11 +17,12 @@ public final class EtcdClients {
     /**
      * A channel, which connects with its first call.
      *
-     * @param tls the client's certificate and the authority of the doors
+     * @param tls the client's certificate and the CA of the servers
      * @throws IOException if a PEM file cannot be read
      */
-    public static ManagedChannel connect(InetSocketAddress door, EtcdTls tls) throws IOException {
-        return NettyChannelBuilder.forAddress(door)
+    public static ManagedChannel connect(InetSocketAddress address, EtcdTls tls)
+            throws IOException {
+        return NettyChannelBuilder.forAddress(address)
                 .sslContext(
                         GrpcSslContexts.forClient()
                                 .trustManager(Pem.read(tls.authority(), Pem::certificates))

@@ -55,7 +55,7 @@ final class MemberBootstrap implements AutoCloseable {
     /**
      * Starts its thread.
      *
-     * @param onFault is told if the group does not count on this member's folder
+     * @param onFault is called if the group rejects this member's data directory
      */
     MemberBootstrap(
             MemberStart start,

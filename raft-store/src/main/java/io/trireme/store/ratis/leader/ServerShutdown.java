@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 /**
  * The close of a Ratis server. Ratis 3.3 waits until its apply thread has reached the commit index,
- * and without end if that thread fails meanwhile. So after a second the thread is told to apply no
+ * and without end if that thread fails meanwhile. So after a second the thread is made to apply no
  * more. The log keeps the rest for the next start.
  */
 public final class ServerShutdown {
