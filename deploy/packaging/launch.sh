@@ -77,11 +77,13 @@ tuning() {
       -XX:Tier0InvokeNotifyFreqLog=8 -XX:Tier4InvocationThreshold=2000 -XX:Tier4CompileThreshold=6000
       # By default, methods that were rare in the AOT training need 100 to 250 times as many calls to be compiled.
       -XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=10
+      # A compiler scans its whole queue for each task. Drop what a start called and no longer calls, up to 20,000 calls.
+      -XX:TieredOldPercentage=10000
       # Keep the machine code of what has not run for a while, or each burst of work begins cold.
       -XX:NmethodSweepActivity=0
       # Netty's leak detection takes stack traces, and its wrappers make calls on buffers polymorphic.
       -Dio.netty.leakDetection.level=disabled
-      # Only code that C2 has compiled uses the processor's AES instructions, and Raft's TLS needs them at once.
+      # Only code that C2 has compiled uses the processor's AES instructions, and Secrets and the archive need them at once.
       # The compile queue is matched against these for each task, which is slow with a wildcard in a class name.
       -XX:CompileCommand=quiet
       '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.'{GCTR,GHASH,GaloisCounterMode,CounterMode}'::*,0.005')
