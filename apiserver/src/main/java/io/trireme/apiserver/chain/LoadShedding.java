@@ -12,8 +12,8 @@ import io.trireme.common.overload.LoadShedder.Ticket;
 import io.trireme.common.overload.RetryAfter;
 import io.trireme.serving.http.RequestHandler.Place;
 
-import java.nio.ByteBuffer;
-import java.util.Base64;
+import java.security.PublicKey;
+import java.security.cert.Certificate;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,7 +34,7 @@ final class LoadShedding {
     private final long waitMaxNanos;
 
     /** The user of each recent credential, so that the pods of one ServiceAccount share flows. */
-    private final Map<ByteBuffer, String> users = LruMaps.atMost(REMEMBERED_MAX);
+    private final Map<Credential, String> users = LruMaps.atMost(REMEMBERED_MAX);
 
     private final Map<FlowKey, RetryAfter> rejections = LruMaps.atMost(REMEMBERED_MAX);
 
@@ -45,6 +45,24 @@ final class LoadShedding {
      * @param target a hash of the verb and the resource, whose names may be of any length
      */
     private record FlowKey(Object caller, int target) {}
+
+    /**
+     * @param key the TLS handshake has proved that the caller has it
+     * @param headers a digest, so that no token is kept; empty if the request has none of them
+     */
+    private record Credential(Optional<PublicKey> key, String headers) {
+        static Credential of(ApiRequest request) {
+            String headers =
+                    String.join(
+                            "\n",
+                            request.headers().first("Authorization").orElse(""),
+                            request.headers().first("Impersonate-User").orElse(""),
+                            BearerProtocol.token(request).orElse(""));
+            return new Credential(
+                    request.clientCertificate().map(Certificate::getPublicKey),
+                    headers.isBlank() ? "" : Sha256.hex(headers));
+        }
+    }
 
     LoadShedding(RequestLimits limits, LabelledMetrics metrics, LongSupplier nanoTime) {
         var shed =
@@ -71,14 +89,15 @@ final class LoadShedding {
     }
 
     void authenticated(ApiRequest request, User user) {
-        var credential = credential(request);
-        if (!user.name().equals(users.get(credential))) {
-            users.put(credential, user.name());
+        if (!(LoadShedder.findCurrent().map(Ticket::flowKey).orElse(null) instanceof FlowKey flow
+                && flow.caller().equals(user.name()))) {
+            users.put(Credential.of(request), user.name());
         }
     }
 
-    /** The {@link RetryAfter} of a request that any limit has rejected. */
-    int retryAfterSeconds(ApiRequest request, RequestInfo info) {
+    /** Records that a limit has rejected a request, and returns its {@link RetryAfter}. */
+    int rejected(ApiRequest request, RequestInfo info) {
+        LoadShedder.findCurrent().ifPresent(Ticket::rejected);
         long now = nanoTime.getAsLong();
         return isLease(info)
                 ? 1
@@ -100,28 +119,10 @@ final class LoadShedding {
     }
 
     private FlowKey flow(ApiRequest request, RequestInfo info) {
-        var credential = credential(request);
+        var credential = Credential.of(request);
         return new FlowKey(
                 Objects.requireNonNullElse(users.get(credential), credential),
                 Objects.hash(info.verb(), info.groupResource(), info.subresource()));
-    }
-
-    /**
-     * A digest, so that no token is kept. The TLS handshake has proved that the caller has the key.
-     */
-    private static ByteBuffer credential(ApiRequest request) {
-        byte[] key =
-                request.clientCertificate()
-                        .map(one -> one.getPublicKey().getEncoded())
-                        .orElse(new byte[0]);
-        return ByteBuffer.wrap(
-                Sha256.of(
-                        String.join(
-                                "\n",
-                                Base64.getEncoder().encodeToString(key),
-                                request.headers().first("Authorization").orElse(""),
-                                request.headers().first("Impersonate-User").orElse(""),
-                                BearerProtocol.token(request).orElse(""))));
     }
 
     /** How long this thread's request was held before it got the thread. */

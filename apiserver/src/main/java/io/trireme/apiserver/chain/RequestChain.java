@@ -306,7 +306,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
     private ApiReply rejection(ApiStatusException limit, ApiRequest request, RequestInfo info) {
         return failures.of(
                 ApiStatus.tooManyRequests(
-                        limit.status().message(), shedding.retryAfterSeconds(request, info)),
+                        limit.status().message(), shedding.rejected(request, info)),
                 request);
     }
 

@@ -61,7 +61,7 @@ final class LoadSheddingTest {
 
     private int reject(String token, String path) {
         var request = request(token, path);
-        return shedding.retryAfterSeconds(request, RequestInfo.of(request));
+        return shedding.rejected(request, RequestInfo.of(request));
     }
 
     @Test
@@ -112,6 +112,23 @@ final class LoadSheddingTest {
         assertEquals(1, reject("quiet"));
         seconds += 64;
         assertEquals(1, reject("noisy"));
+    }
+
+    @Test
+    void fastRejectionsByFlowControlDoNotRaiseTheLimit() {
+        var running =
+                Stream.generate(() -> enter("noisy", PODS).orElseThrow().ticket())
+                        .limit(100)
+                        .toList();
+        running.getFirst().abandon();
+        var waiting =
+                Stream.generate(() -> enter("noisy", PODS).orElseThrow().ticket())
+                        .limit(50)
+                        .toList();
+
+        running.subList(1, 41).forEach(one -> one.runAndClose(() -> reject("noisy")));
+
+        assertEquals(0, waiting.stream().filter(one -> one.admitted().isDone()).count());
     }
 
     @Test

@@ -176,6 +176,7 @@ public final class LoadShedder {
         private volatile State state = State.WAITING;
         private volatile boolean abandoned;
         private volatile boolean proposed;
+        private volatile boolean rejected;
 
         private Ticket(Flow flow, int sizeBytes) {
             this.flow = flow;
@@ -192,6 +193,10 @@ public final class LoadShedder {
          */
         public OptionalLong rejectionNanos() {
             return rejectionNanos;
+        }
+
+        public Object flowKey() {
+            return flow.key;
         }
 
         /** How long it waited until it was admitted or shed. */
@@ -259,6 +264,11 @@ public final class LoadShedder {
             proposed = true;
         }
 
+        /** Records that a later limit has rejected the request. Its fast end is no success. */
+        public void rejected() {
+            rejected = true;
+        }
+
         /** Frees the request's place, or sheds the request if it still waits. */
         @Override
         public void close() {
@@ -276,7 +286,11 @@ public final class LoadShedder {
             state = State.ENDED;
             flow.running--;
             if (!abandoned && !flow.waiting.isEmpty()) {
-                flow.limit.succeeded(now - dequeuedNanos);
+                if (rejected) {
+                    flow.limit.decrease();
+                } else {
+                    flow.limit.succeeded(now - dequeuedNanos);
+                }
             }
             return flow.dispatch(now);
         }
