@@ -5,8 +5,9 @@ import io.trireme.benchmarks.controlplane.Side;
 import io.trireme.benchmarks.load.Arguments;
 
 import java.time.Duration;
-import java.util.List;
+import java.util.ArrayList;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** The overload benchmark. Its arguments and method are in benchmarks/README.md. */
 public final class OverloadFigures {
@@ -40,21 +41,21 @@ public final class OverloadFigures {
                                 "10"));
         var phases = given.some("phases", Phase.class);
         System.out.println("Machine: " + Machine.describe() + "\n\n" + Figure.HEADER);
-        boolean met = true;
+        var figures = new ArrayList<Figure>();
+        Consumer<Figure> report =
+                figure -> {
+                    System.out.println(figure.row());
+                    figures.add(figure);
+                };
         for (var phase : phases) {
-            for (var figure : measure(phase, given)) {
-                System.out.println(figure.row());
-                met &= figure.met();
+            switch (phase) {
+                case SMALL -> FullHeap.measure(given.count("max")).forEach(report);
+                case RETRIES -> RetryStorm.measure(given, report);
+                case FLOOD ->
+                        TenantFlood.measure(Duration.ofSeconds(given.count("seconds")))
+                                .forEach(report);
             }
         }
-        System.exit(met ? 0 : 1);
-    }
-
-    private static List<Figure> measure(Phase phase, Arguments given) throws Exception {
-        return switch (phase) {
-            case SMALL -> FullHeap.measure(given.count("max"));
-            case RETRIES -> RetryStorm.measure(given);
-            case FLOOD -> TenantFlood.measure(Duration.ofSeconds(given.count("seconds")));
-        };
+        System.exit(figures.stream().allMatch(Figure::met) ? 0 : 1);
     }
 }

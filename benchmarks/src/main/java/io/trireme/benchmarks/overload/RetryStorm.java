@@ -14,13 +14,13 @@ import io.trireme.benchmarks.overload.RetryingWriters.Write;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -95,19 +95,24 @@ final class RetryStorm {
      * Each kind of writes gets new control planes, since one that has not recovered would spoil the
      * next.
      */
-    static List<Figure> measure(Arguments given) throws IOException, InterruptedException {
+    static void measure(Arguments given, Consumer<Figure> report)
+            throws IOException, InterruptedException {
         Path programs = Path.of(given.values().get("programs")).toAbsolutePath();
-        var figures = new ArrayList<Figure>();
         for (var kind : given.some("writes", Writes.class)) {
             var results = new EnumMap<Side, Result>(Side.class);
             for (Side side : given.some("of", Side.class)) {
                 try (var servers = side.start(programs, given.folder().toAbsolutePath())) {
                     results.put(side, new RetryStorm(servers, given).run(kind));
+                } catch (IOException | RuntimeException e) {
+                    // A storm may well bring a side down, and the other's figures still count.
+                    String what = side.title + ", writes=" + kind.name().toLowerCase(Locale.ROOT);
+                    report.accept(new Figure(what, "no failure", e.toString(), false));
                 }
             }
-            figures.addAll(compare(kind, results));
+            if (!results.isEmpty()) {
+                compare(kind, results).forEach(report);
+            }
         }
-        return figures;
     }
 
     private static List<Figure> compare(Writes kind, Map<Side, Result> results) {
