@@ -98,7 +98,7 @@
       <dependency><groupId>io.trireme</groupId><artifactId>deploy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>chaos-tests</artifactId><version>${project.version}</version></dependency>
 
-      <!-- Ratis: the replicated log under the store. It shades its own protobuf and Netty. Not its gRPC: decision 0025. -->
+      <!-- Ratis: the replicated log under the store. It shades its own protobuf and Netty. Not its gRPC: docs/decisions/raft-log.md. -->
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-common</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version></dependency>

@@ -50,7 +50,7 @@ default_server_heap() {
 # (RocksDB, Netty, Ratis) have limits of their own in their configuration. A server's collector is G1: the
 # serial one stops all of a large heap for longer than the others wait for a leader.
 # Compiler: C2 inlines little. A write passes through much code once, so what counts is that all of it is
-# compiled soon and small, not that each piece is at its best (decision 0026).
+# compiled soon and small, not that each piece is at its best (docs/decisions/jvm.md).
 tuning() {
   local common=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
     -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError

@@ -3,6 +3,6 @@
  * authentication by client certificate.
  *
  * <p>The request and reply types are part of this module, but have names in {@code
- * io.trireme.apiserver} (decision 0028).
+ * io.trireme.apiserver} (docs/decisions/development.md).
  */
 package io.trireme.serving;

@@ -1,5 +1,5 @@
 /**
  * The formats with which agents, controllers and API servers tie a node's name to its machine
- * (decision 0044). Pure.
+ * (docs/decisions/security.md). Pure.
  */
 package io.trireme.api.nodeclaim;

@@ -12,7 +12,8 @@ import java.util.TreeMap;
 
 /**
  * Who led by which Lease from which revision on: the key of a Lease's fence is written whenever its
- * holder changes, and that revision is the token of the new term (decision 0001).
+ * holder changes, and that revision is the token of the new term
+ * (docs/decisions/leader-election.md).
  */
 public final class Terms {
     private static final String FENCES = "/trireme/fences/";

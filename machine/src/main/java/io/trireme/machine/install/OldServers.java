@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The API servers that ran when a backup was taken. They stop for good once a restore of their
- * cluster responds at a member's address (decision 0060), even if they have a quorum.
+ * cluster responds at a member's address (docs/decisions/history.md), even if they have a quorum.
  */
 public record OldServers(List<HostPort> apis) {
     private static final String LEASES = "/trireme/masterleases/";

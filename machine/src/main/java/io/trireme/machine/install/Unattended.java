@@ -29,8 +29,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * {@code init} and {@code join} on machines that boot in any order (decision 0071). It finds the
- * cluster, and leaves the installation to {@link Init} and {@link Join}.
+ * {@code init} and {@code join} on machines that boot in any order
+ * (docs/decisions/installation.md). It finds the cluster, and leaves the installation to {@link
+ * Init} and {@link Join}.
  *
  * @param servers the API addresses; only the first may found the cluster
  */

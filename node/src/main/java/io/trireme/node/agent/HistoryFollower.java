@@ -26,9 +26,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A loop that keeps the node on one history (decision 0061). Every request carries the node's
- * position, and a server that does not continue it responds with 503, so the balancer leaves it.
- * The loop advances the position, and looks for a history that has replaced it.
+ * A loop that keeps the node on one history (docs/decisions/history.md). Every request carries the
+ * node's position, and a server that does not continue it responds with 503, so the balancer leaves
+ * it. The loop advances the position, and looks for a history that has replaced it.
  */
 final class HistoryFollower implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HistoryFollower.class);

@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
 
 /**
  * A bounded record of the state's past running hashes, which tells whether the state has passed
- * through a {@link HistoryPoint}. Decision 0060.
+ * through a {@link HistoryPoint}. See docs/decisions/history.md.
  *
  * <p><b>Epochs</b> record where each Raft term began. A store that starts from an older disk begins
  * a term, so they show that fork exactly. A machine that resumes from a snapshot with memory stays

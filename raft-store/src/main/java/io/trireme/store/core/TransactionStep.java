@@ -34,7 +34,7 @@ final class TransactionStep {
 
     /**
      * Whether what is deleted leaves no history. In a full store that would be given up at once
-     * (decision 0006), and until then take its space twice.
+     * (docs/decisions/write-path.md), and until then take its space twice.
      */
     private boolean forgets;
 

@@ -1,6 +1,7 @@
 /**
- * The health model: decides from progress which members are unhealthy, and why (decision 0041). It
- * is pure; {@code store.ratis.monitor} feeds it and acts on its results. Times are milliseconds.
+ * The health model: decides from progress which members are unhealthy, and why
+ * (docs/decisions/health.md). It is pure; {@code store.ratis.monitor} feeds it and acts on its
+ * results. Times are milliseconds.
  *
  * <p>Raft's safety never depends on it. A wrong result costs an election or moves clients.
  */

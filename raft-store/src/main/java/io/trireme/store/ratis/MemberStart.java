@@ -135,7 +135,7 @@ record MemberStart(
             var enrollment = Enrollment.of(folder.record(), config.joins(), hasLog);
             folder.update(record -> record.with(enrollment));
             if (config.joins() && !enrollment.joins()) {
-                // Decision 0009: an empty folder would take this one's place, and nobody be asked.
+                // An empty folder would take this one's place, and nobody be asked.
                 LOG.atWarn()
                         .addKeyValue("folder", folder)
                         .log("member has joined; remove `join: true` from server.yaml");

@@ -39,7 +39,7 @@ import java.util.Optional;
 /**
  * The part of a self-repair that precedes the member's start: it finds the fault, removes the
  * member from its group, and sets the data aside. The member then starts empty, and {@link Rejoin}
- * continues. Decision 0043.
+ * continues. See docs/decisions/membership.md.
  */
 final class SelfRepair implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SelfRepair.class);

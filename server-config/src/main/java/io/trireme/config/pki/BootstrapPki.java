@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The two CAs that exist before their cluster does (decision 0071).
+ * The two CAs that exist before their cluster does (docs/decisions/installation.md).
  *
  * <p>The bootstrap CA cross-signs the CA that the first server creates, so that earlier files can
  * verify the servers. The cluster never trusts it. The cluster does trust the client CA, whose key

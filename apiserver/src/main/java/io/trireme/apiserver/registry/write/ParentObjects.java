@@ -19,7 +19,7 @@ import java.util.Optional;
 /**
  * What a new object goes with: its namespace, and the definition of its kind if that is a custom
  * one. Either must be as it was seen when the object is written: it may have been emptied and
- * deleted since, and what came later would stay behind for ever (decision 0020).
+ * deleted since, and what came later would stay behind for ever (docs/decisions/api-server.md).
  */
 public final class ParentObjects {
     private final ActiveNamespaces namespaces;

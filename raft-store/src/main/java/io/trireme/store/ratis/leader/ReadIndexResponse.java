@@ -35,7 +35,7 @@ import java.util.TreeSet;
 public record ReadIndexResponse(
         long term, boolean leads, long committed, List<Set<String>> voters) {
 
-    /** The question for it (decision 0019). */
+    /** The question for it (docs/decisions/write-path.md). */
     public static final Call<RaftRpcRequestProto, ReadIndexResponse> CALL =
             new Call<>(
                     Calls.STANDING.kind(),

@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The Raft log of a member, in the format of Ratis' own (decision 0083).
+ * The Raft log of a member, in the format of Ratis' own (docs/decisions/raft-log.md).
  *
  * <p>A change takes effect in memory at once, under this object's monitor, and is queued for the
  * disk. Its future completes when it is durable, and the flush index never counts an entry that is

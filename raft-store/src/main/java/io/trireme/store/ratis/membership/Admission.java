@@ -30,7 +30,8 @@ import java.util.stream.Stream;
  * is known, this member has no group: it neither votes nor stands for election nor takes entries.
  *
  * <p>Where a group goes on, the member enrolls through its log, which is a test and set that a
- * quorum without this member commits: either it never took part, or it is refused. Decision 0009.
+ * quorum without this member commits: either it never took part, or it is refused. See
+ * docs/decisions/membership.md.
  */
 public final class Admission {
     private static final Logger LOG = LoggerFactory.getLogger(Admission.class);

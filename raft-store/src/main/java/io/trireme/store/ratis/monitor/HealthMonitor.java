@@ -105,7 +105,10 @@ public final class HealthMonitor implements AutoCloseable {
         return result.excluded().contains(member) || differing.excludes(member);
     }
 
-    /** How many entries may be in flight, by the round trip to a quorum (decision 0010). */
+    /**
+     * How many entries may be in flight, by the round trip to a quorum
+     * (docs/decisions/write-path.md).
+     */
     public int pipelineDepth() {
         return Math.clamp(
                 (long) (roundTripMillis / ENTRY_SPACING_MILLIS),

@@ -1,2 +1,2 @@
-/** The only access to private parts of Ratis (decision 0027). */
+/** The only access to private parts of Ratis (docs/decisions/raft-log.md). */
 package io.trireme.store.ratis.reflect;

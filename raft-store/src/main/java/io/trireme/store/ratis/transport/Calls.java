@@ -82,7 +82,7 @@ public final class Calls {
                             ClientProtoUtils::toRaftClientRequest),
                     CLIENT_REPLY);
 
-    /** A member's term and role, for a linearizable read (decision 0019). */
+    /** A member's term and role, for a linearizable read (docs/decisions/write-path.md). */
     public static final Call<RaftRpcRequestProto, Bytes> STANDING =
             new Call<>(6, proto(RaftRpcRequestProto.parser()), BYTES);
 
@@ -138,14 +138,14 @@ public final class Calls {
     /** A status report of the program that embeds the member; empty if it has none. */
     public static final Call<Bytes, Bytes> REPORT = new Call<>(12, BYTES, BYTES);
 
-    /** A health probe (decision 0041). */
+    /** A health probe (docs/decisions/health.md). */
     public static final Call<HealthMessage, HealthMessage> HEALTH =
             new Call<>(
                     13,
                     Codec.of(HealthMessage::encode, HealthMessage::decode),
                     Codec.of(HealthMessage::encode, HealthMessage::decode));
 
-    /** A comparison of histories, also between clusters (decision 0060). */
+    /** A comparison of histories, also between clusters (docs/decisions/history.md). */
     public static final Call<HistoryMessage, HistoryMessage> HISTORY =
             new Call<>(
                     14,

@@ -1,5 +1,5 @@
 /**
- * RPC between members, over mutual TLS (decision 0025).
+ * RPC between members, over mutual TLS (docs/decisions/raft-log.md).
  *
  * <p>A connection carries one call at a time, and a member opens one connection per concurrent
  * call. So no call queues behind a large or slow one, and a cancelled call does not affect others.
