@@ -13,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** The steps of deploy's README by which a server of a local cluster is replaced. */
+/** The steps by which a server of a local cluster is replaced. */
 @Tag("chaos")
 final class LocalReplacementChaosIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);

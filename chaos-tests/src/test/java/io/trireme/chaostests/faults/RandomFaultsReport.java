@@ -69,7 +69,7 @@ final class RandomFaultsReport {
                         + rounds.stream()
                                 .map(round -> Long.toString(round.seed()))
                                 .collect(Collectors.joining(" "))
-                        + ". One round again (README of chaos-tests): -Dit.test=RandomFaultsIT"
+                        + ". To repeat a round: -Dit.test=RandomFaultsIT"
                         + " -Dfaults.seconds=60 -Dfaults.seed=SEED");
         lines.add("");
         addKinds(lines);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 
-/** The example of this module's README; {@link EmbeddedControlPlaneIT} compares them. */
+/** The example of docs/reference/java-api.md; {@link EmbeddedControlPlaneIT} compares them. */
 class ControllerExampleIT {
     static EmbeddedControlPlane kubernetes;
     static KubernetesClient client;
