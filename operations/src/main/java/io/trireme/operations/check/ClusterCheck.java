@@ -12,6 +12,7 @@ import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiTransport;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ListOptions;
+import io.trireme.client.http.HttpTransport;
 import io.trireme.config.admin.Endpoint;
 import io.trireme.config.admin.EndpointTransport;
 import io.trireme.config.admin.RejectedException;
@@ -298,7 +299,10 @@ public final class ClusterCheck {
     private ApiTransport transport(Endpoint endpoint) {
         return new EndpointTransport(
                 endpoint,
-                config -> config.withLimits(timeouts.retries(), timeouts.call(), timeouts.call()));
+                config ->
+                        new HttpTransport(
+                                config.withLimits(
+                                        timeouts.retries(), timeouts.call(), timeouts.call())));
     }
 
     private static IOException requestFailed(RuntimeException cause) {

@@ -6,6 +6,7 @@ import io.trireme.client.ApiResponse;
 import io.trireme.client.ApiStream;
 import io.trireme.client.ApiTransport;
 import io.trireme.client.ApiUnreachableException;
+import io.trireme.client.http.HttpTransport;
 import io.trireme.config.admin.ServerDiscovery.Server;
 
 import tools.jackson.core.JacksonException;
@@ -209,8 +210,10 @@ public final class AdminClient implements ApiTransport {
         Duration connect =
                 servers.size() > 1 || timeout.toMinutes() > 0 ? timeout.dividedBy(4) : timeout;
         Duration idle = Collections.max(List.of(timeout, IDLE_TIMEOUT));
+        // Stay with a server that responds, however slowly: the next one may have no quorum.
         return new EndpointTransport(
-                endpoint.at(servers), config -> config.withLimits(connect, timeout, idle));
+                endpoint.at(servers),
+                config -> new HttpTransport(config.withLimits(connect, timeout, idle), timeout));
     }
 
     /** Has the next call find the addresses and read the credentials again. */

@@ -11,7 +11,7 @@ import io.trireme.client.kubeconfig.Credentials.Snapshot;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 
 import javax.net.ssl.SSLContext;
 
@@ -20,7 +20,7 @@ import javax.net.ssl.SSLContext;
  */
 public final class EndpointTransport implements ApiTransport {
 
-    private final UnaryOperator<HttpTransportConfig> limits;
+    private final Function<HttpTransportConfig, HttpTransport> open;
 
     /** An exec plugin may replace the certificate while calls still use the previous one. */
     private final Map<SSLContext, HttpTransport> transports = new ConcurrentHashMap<>();
@@ -28,11 +28,11 @@ public final class EndpointTransport implements ApiTransport {
     private final Endpoint endpoint;
 
     /**
-     * @param limits sets the timeouts
+     * @param open creates a transport with the caller's timeouts
      */
-    public EndpointTransport(Endpoint endpoint, UnaryOperator<HttpTransportConfig> limits) {
+    public EndpointTransport(Endpoint endpoint, Function<HttpTransportConfig, HttpTransport> open) {
         this.endpoint = endpoint;
-        this.limits = limits;
+        this.open = open;
     }
 
     @Override
@@ -61,9 +61,7 @@ public final class EndpointTransport implements ApiTransport {
     private HttpTransport transport(Snapshot credentials) {
         return transports.computeIfAbsent(
                 credentials.tls(),
-                tls ->
-                        new HttpTransport(
-                                limits.apply(HttpTransportConfig.of(endpoint.servers(), tls))));
+                tls -> open.apply(HttpTransportConfig.of(endpoint.servers(), tls)));
     }
 
     private ApiCall withHeaders(ApiCall call, Snapshot credentials) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
@@ -233,6 +234,26 @@ final class AdminClientTest {
 
         assertEquals(List.of("POST"), methods);
         assertEquals(List.of(any.servers().getFirst().getAuthority()), hosts);
+    }
+
+    @Test
+    void clientStaysWithAServerThatRespondsSlowly() throws Exception {
+        Endpoint one = endpoint(CA, "token: t");
+        URI first = one.servers().getFirst();
+        URI second = URI.create("https://localhost:" + first.getPort());
+        server.createContext(
+                "/slow",
+                exchange -> {
+                    Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(400));
+                    respond((HttpsExchange) exchange);
+                });
+
+        try (var client = new AdminClient(one.at(List.of(first, second)), Duration.ofMinutes(2))) {
+            assertEquals("Bearer t", client.post("/slow", Map.of(), String.class));
+            assertEquals("Bearer t", client.post("/", Map.of(), String.class));
+        }
+
+        assertEquals(List.of(first.getAuthority(), first.getAuthority()), hosts);
     }
 
     @Test

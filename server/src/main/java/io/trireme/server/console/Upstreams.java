@@ -3,6 +3,7 @@ package io.trireme.server.console;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiTransport;
 import io.trireme.client.ApiUnreachableException;
+import io.trireme.client.http.HttpTransport;
 import io.trireme.config.admin.Endpoint;
 import io.trireme.config.admin.EndpointTransport;
 
@@ -239,6 +240,8 @@ public final class Upstreams {
     ApiTransport transport(URI server, Duration idleLimit) {
         return new EndpointTransport(
                 access.at(List.of(server)),
-                config -> config.withLimits(CONNECT_LIMIT, RESPONSE_LIMIT, idleLimit));
+                config ->
+                        new HttpTransport(
+                                config.withLimits(CONNECT_LIMIT, RESPONSE_LIMIT, idleLimit)));
     }
 }
