@@ -25,6 +25,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -44,6 +45,8 @@ final class CliPageTest {
     private static final Pattern EXAMPLE =
             Pattern.compile(
                     "(?m)^ {4}(?: *(?:\\$ )?(?:sudo )?|[^#`\n]*?\\./)trireme ([^#|>&;)\n]+)");
+
+    private static final Pattern TYPED = Pattern.compile("\"([a-z][a-z -]* --[^\"\n]*)\"");
 
     /** The launcher script runs these itself. */
     private static final Set<String> SCRIPT_COMMANDS = Set.of("build", "package", "test");
@@ -84,6 +87,30 @@ final class CliPageTest {
 
         assertEquals(List.of(), rejected);
         assertFalse(parsed.isEmpty());
+    }
+
+    /** Only the nightly tests run most of these commands. */
+    @Test
+    void everyOptionThatChaosTypesExists() throws IOException {
+        var unknown = new TreeSet<String>();
+        var known = new TreeSet<String>();
+        CommandLine root = Trireme.commandLine();
+        for (Path file :
+                MarkdownPage.filesBelow(MarkdownPage.REPOSITORY.resolve("chaos/src/main/java"))) {
+            for (var match : TYPED.matcher(Files.readString(file)).results().toList()) {
+                CommandLine command = root;
+                for (String word : match.group(1).split("[ =]", -1)) {
+                    command = command.getSubcommands().getOrDefault(word, command);
+                    if (command.getParent() != null && word.startsWith("--")) {
+                        (command.getCommandSpec().findOption(word) == null ? unknown : known)
+                                .add(command.getCommandName() + " " + word);
+                    }
+                }
+            }
+        }
+
+        assertEquals(Set.of(), unknown);
+        assertTrue(known.contains("undelete --timeout"), known::toString);
     }
 
     /** Options that many commands have in common stand once, before the commands. */

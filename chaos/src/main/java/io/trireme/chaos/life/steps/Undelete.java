@@ -79,7 +79,7 @@ final class Undelete implements Step {
     }
 
     private Command.Exit undelete(Terminal terminal) throws IOException, InterruptedException {
-        return terminal.type("undelete --yes --wait=30s namespace " + namespace);
+        return terminal.type("undelete --yes --timeout=30s namespace " + namespace);
     }
 
     private String path() {
