@@ -89,9 +89,13 @@ final class LoadShedding {
     }
 
     void authenticated(ApiRequest request, User user) {
-        if (!(LoadShedder.findCurrent().map(Ticket::flowKey).orElse(null) instanceof FlowKey flow
-                && flow.caller().equals(user.name()))) {
-            users.put(Credential.of(request), user.name());
+        if (LoadShedder.findCurrent().map(Ticket::flowKey).orElse(null) instanceof FlowKey flow
+                && flow.caller().equals(user.name())) {
+            return;
+        }
+        var credential = Credential.of(request);
+        if (!user.name().equals(users.get(credential))) {
+            users.put(credential, user.name());
         }
     }
 

@@ -2,19 +2,23 @@ package io.trireme.apiserver.chain;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
+import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.serving.http.RequestHandler.Place;
+import io.trireme.serving.http.TestPki;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -147,6 +151,43 @@ final class LoadSheddingTest {
         var anonymous = ApiRequest.get(PODS);
         var place = shedding.enter(anonymous, RequestInfo.of(anonymous)).orElseThrow();
         assertTrue(place.ticket().admitted().getNow(false));
+    }
+
+    private Place enter(Optional<X509Certificate> certificate) {
+        var request =
+                new ApiRequest(
+                        "GET",
+                        PODS,
+                        QueryParameters.EMPTY,
+                        HttpHeaders.EMPTY,
+                        new byte[0],
+                        certificate,
+                        "");
+        return shedding.enter(request, RequestInfo.of(request)).orElseThrow();
+    }
+
+    @Test
+    void certificateWithAnotherKeyHasAnotherFlow() {
+        var own = Optional.of(new TestPki("CN=admin").certificate());
+        var forged = Optional.of(new TestPki("CN=admin").certificate());
+        Object flow = enter(own).ticket().flowKey();
+
+        assertEquals(flow, enter(own).ticket().flowKey());
+        assertNotEquals(flow, enter(forged).ticket().flowKey());
+        assertNotEquals(flow, enter(Optional.empty()).ticket().flowKey());
+    }
+
+    @Test
+    void credentialThatNamesAnotherUserLeavesTheFormerUsersFlow() {
+        shedding.authenticated(request("reused", PODS), User.of("ann"));
+        shedding.authenticated(request("other", PODS), User.of("ann"));
+        enter("reused", PODS)
+                .orElseThrow()
+                .ticket()
+                .runAndClose(() -> shedding.authenticated(request("reused", PODS), User.of("bob")));
+        overload("reused");
+
+        assertTrue(runs("other", PODS));
     }
 
     @Test
