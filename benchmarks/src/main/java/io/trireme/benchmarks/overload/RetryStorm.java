@@ -7,6 +7,7 @@ import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
 import io.trireme.benchmarks.controlplane.Side;
 import io.trireme.benchmarks.etcd.StoreClient;
 import io.trireme.benchmarks.load.Arguments;
+import io.trireme.benchmarks.load.BadArgumentException;
 import io.trireme.benchmarks.load.ClosedLoop;
 import io.trireme.benchmarks.load.Percentiles;
 import io.trireme.benchmarks.overload.RetryingWriters.Write;
@@ -103,19 +104,24 @@ final class RetryStorm {
             for (Side side : given.some("of", Side.class)) {
                 try (var servers = side.start(programs, given.folder().toAbsolutePath())) {
                     results.put(side, new RetryStorm(servers, given).run(kind));
+                } catch (BadArgumentException e) {
+                    throw e;
                 } catch (IOException | RuntimeException e) {
                     // A storm may well bring a side down, and the other's figures still count.
                     String what = side.title + ", writes=" + kind.name().toLowerCase(Locale.ROOT);
-                    report.accept(new Figure(what, "no failure", e.toString(), false));
+                    e.printStackTrace();
+                    String failure = e.toString().lines().findFirst().orElseThrow();
+                    report.accept(new Figure(what, "no failure", failure, false));
                 }
             }
             if (!results.isEmpty()) {
-                compare(kind, results).forEach(report);
+                compare(kind, results, !given.some("of", Side.class).contains(Side.TRIREME))
+                        .forEach(report);
             }
         }
     }
 
-    private static List<Figure> compare(Writes kind, Map<Side, Result> results) {
+    private static List<Figure> compare(Writes kind, Map<Side, Result> results, boolean peerOnly) {
         String what =
                 switch (kind) {
                     case PUT -> "etcd puts";
@@ -132,14 +138,14 @@ final class RetryStorm {
                         "70 % of the peak" + (results.size() > 1 ? ", and more than the peer" : ""),
                         describe(results, Result::goodput),
                         own.map(one -> one.useful() >= 0.7 * one.peak() && one.useful() > peers)
-                                .orElse(true));
+                                .orElse(peerOnly));
         var recovery =
                 new Figure(
                         what + ": normal latency after that load",
                         "3 s",
                         describe(results, Result::recovery),
                         own.map(one -> one.recoverySeconds().orElse(RECOVERY_SECONDS_MAX) <= 3)
-                                .orElse(true));
+                                .orElse(peerOnly));
         // Clients that obey stay away for longer than that goal.
         return kind == Writes.OBEYING ? List.of(goodput) : List.of(goodput, recovery);
     }
