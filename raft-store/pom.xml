@@ -47,7 +47,7 @@
           <!-- The long ones first, so that no JVM ends long before the other. -->
           <runOrder>reversealphabetical</runOrder>
           <!-- A server's collector and compiler options (docs/decisions/jvm.md). The serial collector pauses all members
-               long enough to depose a leader, and without C2, TLS gets no AES instructions. -->
+               long enough to depose a leader, and without C2, the JDK's AES-GCM gets no AES instructions. -->
           <argLine>${test.jvm.args} -XX:-UseSerialGC -XX:+UseG1GC -Xmx1536m -XX:FreqInlineSize=50 -XX:MaxInlineLevel=4 -XX:InlineSmallCode=500 -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.005 -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.005</argLine>
         </configuration>
       </plugin>

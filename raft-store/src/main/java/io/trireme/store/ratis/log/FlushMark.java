@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * The index up to which the log is known to be synced, and so may have been acknowledged (decision
- * 0042). It is stored as eight bytes and their CRC-32C, which one sector write replaces atomically.
+ * The index up to which the log is known to be synced, and so may have been acknowledged. It is
+ * stored as eight bytes and their CRC-32C, which one sector write replaces atomically.
  */
 record FlushMark(long index) {
     static final String FILE = "flush-index";

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The log of a member that does not run. It tells what a crash may have left from damage (decision
- * 0042), which it reports by a {@link DataFolderException}. Only {@link #recover} changes files.
+ * The log of a member that does not run. It tells what a crash may have left from damage, which it
+ * reports by a {@link DataFolderException}. Only {@link #recover} changes files.
  */
 public final class LogRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
