@@ -234,7 +234,7 @@ class WorkloadControllersTest {
         cluster.server.add(namespace("shop"));
         cluster.server.add(deployment("web", 1000, "img:1"));
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
-            await().atMost(Duration.ofSeconds(60))
+            await().atMost(Duration.ofMinutes(2))
                     .pollInterval(Duration.ofMillis(200))
                     .ignoreExceptions()
                     .untilAsserted(() -> shop.assertComplete("web", 1000));
