@@ -1,5 +1,8 @@
 package io.trireme.protection.archive;
 
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import io.trireme.store.Revision;
 
 import java.util.ArrayList;
@@ -112,6 +115,18 @@ record Catalog(List<ArchiveFile> files) {
                         usable.stream())
                 .distinct()
                 .toList();
+    }
+
+    /**
+     * The first revision of a range, and each later one at which the secrets changed, even if their
+     * file is gone.
+     */
+    SortedSet<Long> secretsBoundaries(long first, long last) {
+        return Stream.of(ArchiveFile.Kind.SECRETS, ArchiveFile.Kind.SEALING)
+                .flatMap(kind -> all(kind).stream())
+                .map(ArchiveFile::last)
+                .filter(revision -> first < revision && revision <= last)
+                .collect(Collectors.toCollection(() -> new TreeSet<>(List.of(first))));
     }
 
     /** The secrets that a server wrote for a revision, if they are gone from its own archive. */

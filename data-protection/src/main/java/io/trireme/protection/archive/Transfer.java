@@ -1,5 +1,6 @@
 package io.trireme.protection.archive;
 
+import java.util.LinkedHashSet;
 import io.trireme.config.pki.RecoveryKey;
 import io.trireme.store.ClusterVersion;
 
@@ -210,18 +211,16 @@ final class Transfer {
                 .isEmpty()) {
             secretsSent = Optional.empty();
         }
-        ArchiveFile current =
-                own.secretsForRestore(first).stream()
-                        .findFirst()
-                        .orElseThrow(() ->
-                                new IOException("this server's archive has no sealed secrets"));
-        var sent = new ArrayList<>(List.of(sendSecrets(current, first, key)));
-        for (ArchiveFile later : own.all(ArchiveFile.Kind.SECRETS)) {
-            if (later.last() > current.last() && later.last() <= last) {
-                sent.add(sendSecrets(later, later.last(), key));
-            }
+        var sent = new LinkedHashSet<ArchiveFile>();
+        for (long from : own.secretsBoundaries(first, last)) {
+            ArchiveFile secrets =
+                    own.secretsForRestore(from).stream()
+                            .findFirst()
+                            .orElseThrow(() ->
+                                    new IOException("this server's archive has no sealed secrets"));
+            sent.add(sendSecrets(secrets, from, key));
         }
-        return sent;
+        return List.copyOf(sent);
     }
 
     /** The off-site archive has jumps of its own, since the uploaders' clocks may differ. */

@@ -315,9 +315,13 @@ final class KeyChangeTest {
             TestSite.upload(server, "before");
             server.stop();
             Path away = Files.move(site.directory(), site.root().resolve("away"));
+            // The next upload then begins before the missing secrets.
+            server.start().put("/k", "unsent");
+            assertEquals(List.of("before", "unsent"), server.values("/k"));
+            server.stop();
             Files.writeString(server.config.pkiDir().resolve("sa.pub"), "new");
             var after = new RestoreTarget.AtRevision(server.start().put("/k", "after").value());
-            assertEquals(List.of("before", "after"), server.values("/k"));
+            assertEquals(List.of("before", "unsent", "after"), server.values("/k"));
             server.stop();
             Path lost = TestArchive.files(server.directory(), "secrets-").getLast();
 
