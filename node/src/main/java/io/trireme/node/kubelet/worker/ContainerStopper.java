@@ -77,35 +77,37 @@ final class ContainerStopper {
         if (action.restart()) {
             mustRestart.add(action.id());
         }
-        var deadline = Deadline.in(action.gracePeriod());
         var predecessors =
                 action.after().stream().map(stops::get).filter(Objects::nonNull).toList();
         tasks.start(
                 "stop-container",
                 () -> {
+                    // As in Kubernetes, only the hook and the waits use up the grace period.
+                    Duration left = action.gracePeriod();
                     if (earlier.isEmpty()) {
                         parts.events(action.container())
                                 .normal(situation.pod(), "Killing", action.message());
-                        runPreStop(situation, action);
+                        left = left.minus(runPreStop(situation, action));
                     }
                     for (var predecessor : predecessors) {
-                        var _ =
-                                predecessor
-                                        .exited()
-                                        .await(deadline.left().toNanos(), TimeUnit.NANOSECONDS);
+                        var deadline = Deadline.in(left);
+                        var _ = predecessor.exited().await(left.toNanos(), TimeUnit.NANOSECONDS);
+                        left = deadline.left();
                     }
-                    signalAndKill(situation.pod(), action.id(), deadline);
+                    signalAndKill(situation.pod(), action.id(), left);
                     exited.countDown();
                     worker.signal();
                 });
     }
 
-    private void runPreStop(PodSituation situation, PodAction.Stop action)
+    /** Returns how long the hook ran. */
+    private Duration runPreStop(PodSituation situation, PodAction.Stop action)
             throws InterruptedException {
         Optional<LifecycleHandler> hook = action.container().preStop();
         if (hook.isEmpty() || action.gracePeriod().isZero()) {
-            return;
+            return Duration.ZERO;
         }
+        var began = Deadline.now();
         var target = PodProbers.target(parts, situation, action.container(), action.id());
         // On a thread of its own, so that a hanging runtime cannot stretch the grace period.
         Thread thread =
@@ -125,11 +127,14 @@ final class ContainerStopper {
         if (!thread.join(action.gracePeriod())) {
             thread.interrupt();
         }
+        return began.elapsed();
     }
 
-    private void signalAndKill(Pod pod, String id, Deadline deadline) throws InterruptedException {
+    private void signalAndKill(Pod pod, String id, Duration grace) throws InterruptedException {
+        var deadline = Deadline.in(grace);
         for (boolean first = true; ; first = false) {
-            var left = Duration.ofSeconds(Math.ceilDiv(deadline.left().toMillis(), 1000));
+            long leftMillis = (first ? grace : deadline.left()).toMillis();
+            var left = Duration.ofSeconds(Math.ceilDiv(leftMillis, 1000));
             try {
                 parts.runtime().stopContainer(id, Collections.max(List.of(left, GRACE_MIN)));
                 return;
