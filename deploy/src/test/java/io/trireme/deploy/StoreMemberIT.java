@@ -100,6 +100,24 @@ final class StoreMemberIT {
     }
 
     @Test
+    void serverWithoutAQuorumDoesNotJudgeAChangeByItsOwnList() throws IOException {
+        Path cluster = folder.resolve("cluster");
+        try (var servers = TestCluster.of(cluster, 3)) {
+            servers.open("server-1");
+            command.assertSaid(
+                    1,
+                    "nothing was changed",
+                    "store",
+                    "member",
+                    "--config=" + servers.configurationFile("server-1"),
+                    "add",
+                    "server-2",
+                    "--peer=127.0.0.1:1",
+                    "--dry-run");
+        }
+    }
+
+    @Test
     void aNewClusterIsMadeOfOneDataFolder() throws IOException {
         Path old = folder.resolve("old");
         Path data = old.resolve("server-1/data");

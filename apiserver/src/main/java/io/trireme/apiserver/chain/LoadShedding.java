@@ -47,7 +47,7 @@ final class LoadShedding {
     private record FlowKey(Object caller, int target) {}
 
     /**
-     * @param key the TLS handshake has proved that the caller has it
+     * @param key the TLS handshake has proved that the caller has it, and limits its size
      * @param headers a digest, so that no token is kept; empty if the request has none of them
      */
     private record Credential(Optional<PublicKey> key, String headers) {

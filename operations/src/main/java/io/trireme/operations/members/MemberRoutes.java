@@ -75,9 +75,13 @@ public record MemberRoutes(ServerConfig config, Store store) implements Feature 
     }
 
     private Listing list() {
-        // This read fails on a member that was removed or is cut off.
-        var _ = store.currentRevision();
+        requireQuorum();
         return listing(store.members().all(), Optional.empty());
+    }
+
+    /** Fails on a member that waits to join, was removed or is cut off: its list is outdated. */
+    private void requireQuorum() {
+        var _ = store.currentRevision();
     }
 
     private static MemberRequest parse(ApiRequest request) {
@@ -96,6 +100,7 @@ public record MemberRoutes(ServerConfig config, Store store) implements Feature 
     }
 
     private Listing apply(MemberRequest change, Members members) {
+        requireQuorum();
         MembershipOutcome outcome =
                 switch (change.action()) {
                     case ADD_LEARNER, ADD_VOTER ->
