@@ -121,6 +121,15 @@ need_node_programs() {
   need_static_busybox
 }
 
+# It stores the copies of volumes. Debian 12's is too old.
+need_restic() {
+  local prefix=$root/target/tools/restic
+  PATH=$prefix/bin:$PATH
+  [ ! -x "$prefix/bin/restic" ] || return 0
+  command -v micromamba >/dev/null || fail "micromamba is missing, so conda-forge's restic cannot be installed"
+  micromamba create -q -y -p "$prefix" --override-channels -c conda-forge 'restic>=0.18' >&2
+}
+
 need_wireguard() {
   need wg "it configures WireGuard" wireguard-tools
   [ -d /sys/module/wireguard ] || need wireguard-go "it stands in for a kernel without WireGuard" wireguard-go

@@ -40,6 +40,7 @@ need_test_programs() {
   need curl "tests call an S3 server and an Ingress with it" curl
   need /lib/systemd/systemd-journal-remote "tests write a journal for the real journalctl" systemd-journal-remote
   need_static_busybox
+  need_restic
   [ "$(id -u)" = 0 ] || return 0
   need_node_programs
   need slirp4netns "tests give nodes an uplink" slirp4netns

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The native code of a package: a Java runtime, RocksDB, and Netty's epoll and BoringSSL. Sourced by package.sh.
+# The native code of a package: a Java runtime, RocksDB, Netty's epoll and BoringSSL, and restic. Sourced by package.sh.
 # shellcheck disable=SC2154 # package.sh sets the variables.
 
 is_foreign() { [ "$architecture" != "$own_architecture" ]; }
@@ -34,6 +34,20 @@ choose_jdk() {
     : "${bundled_jdk:=$sysroot/usr/lib/jvm/java-25-openjdk-arm64}"
   fi
   : "${bundled_jdk:=$jdk}"
+}
+
+# add_restic TREE. conda-forge has no build for arm64, so that is Debian 13's.
+add_restic() {
+  local program=$root/target/tools/restic-$architecture
+  if [ "$architecture" = amd64 ]; then
+    need_restic
+    program=$root/target/tools/restic/bin/restic
+  elif [ ! -f "$program" ]; then
+    need mmdebstrap "it downloads Debian's restic" mmdebstrap
+    mmdebstrap --quiet --variant=extract --architectures=arm64 --include=restic trixie - | tar -x -C "$work" ./usr/bin/restic
+    install -D "$work/usr/bin/restic" "$program"
+  fi
+  install -m 755 "$program" "$1/lib/restic"
 }
 
 # trim_rocksdb JAR: leaves only the library for $architecture and glibc in it.
@@ -75,7 +89,7 @@ unpack_native_libraries() {
 # check_native_code TREE: requires that all of it is there and is for $architecture. Sets $glibc to the version that it needs.
 check_native_code() {
   local tree=$1 file headers versions=
-  for file in "$tree"/lib/native/* "$tree"/runtime/{bin/*,lib/{jexec,jspawnhelper,*.so,server/*.so}}; do
+  for file in "$tree"/lib/{restic,native/*} "$tree"/runtime/{bin/*,lib/{jexec,jspawnhelper,*.so,server/*.so}}; do
     headers=$(LC_ALL=C readelf --wide --file-header --segments --version-info "$file") ||
       fail "the package lacks ${file##*/}"
     grep -q "Machine:.*$elf_machine" <<<"$headers" || fail "${file##*/} is not for $architecture"

@@ -62,6 +62,7 @@ lay_out() {
   trim_rocksdb "$tree"/lib/rocksdbjni-*.jar
   trim_ratis "$tree"/lib/ratis-thirdparty-*.jar
   unpack_native_libraries "$tree"
+  add_restic "$tree"
   linked=$(runtime)
   cp -a "$linked" "$tree/runtime"
   ln -s java "$tree/runtime/bin/kubelet"

@@ -41,6 +41,7 @@ public record RequestInfo(
         boolean nonResourceWatch) {
     private static final List<String> WATCHABLE_PATHS =
             List.of("/trireme/v1/cluster", "/trireme/v1/events");
+    private static final String VOLUME_DATA = "/trireme/v1/node-volumes/repositories/";
     private static final List<String> NAMESPACE_SUBRESOURCES = List.of("status", "finalize");
     private static final Pattern STREAM =
             Pattern.compile(
@@ -103,15 +104,19 @@ public record RequestInfo(
     public boolean longRunning() {
         return isWatch()
                 || verb.equals("proxy")
+                || path.startsWith(VOLUME_DATA)
                 || (resourceRequest && ENDLESS_SUBRESOURCES.contains(subresource));
     }
 
     /**
      * Whether a request for this target (path and query, as sent) is proxied to a node, pod or
-     * Service, with its body streamed. The test is exact, because every other body must be read in
-     * full.
+     * Service, or carries a volume's data, with its body streamed. The test is exact, because every
+     * other body must be read in full.
      */
     public static boolean isStream(String target) {
+        if (target.startsWith(VOLUME_DATA)) {
+            return true;
+        }
         // Few targets hold one of these words, and an event loop asks this of each request.
         for (String subresource : ENDLESS_SUBRESOURCES) {
             if (target.contains(subresource)) {

@@ -41,6 +41,7 @@ import io.trireme.deploy.command.setup.LeaveCommand;
 import io.trireme.deploy.command.setup.PrepareCommand;
 import io.trireme.deploy.command.setup.SetAddressCommand;
 import io.trireme.deploy.command.setup.TokenCommand;
+import io.trireme.deploy.command.volume.VolumeCommand;
 import io.trireme.deploy.manual.HelpLayout;
 import io.trireme.deploy.manual.Overview;
 
@@ -89,6 +90,7 @@ import java.util.Set;
             OperationCommand.class,
             SecretsCommand.class,
             BackupCommand.class,
+            VolumeCommand.class,
             PkiCommand.class,
             CertificatesCommand.class,
             SetAddressCommand.class,

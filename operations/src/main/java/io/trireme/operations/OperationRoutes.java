@@ -6,6 +6,7 @@ import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.authorization.NodeIdentity;
+import io.trireme.config.admin.JsonRoute;
 import io.trireme.config.feature.Feature;
 import io.trireme.operations.TaskSource.Claim;
 import io.trireme.operations.TaskSource.Report;

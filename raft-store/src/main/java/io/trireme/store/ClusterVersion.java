@@ -18,6 +18,9 @@ public record ClusterVersion(int value) implements Comparable<ClusterVersion> {
     /** A data directory has one member record in place of its marker files. */
     public static final ClusterVersion MEMBER_RECORD = new ClusterVersion(4);
 
+    /** Local volumes have copies, and the store holds their tasks. */
+    public static final ClusterVersion VOLUME_COPIES = new ClusterVersion(4);
+
     /**
      * The lowest version that this build runs at. A store raises older data to it before it serves
      * a write or a linearizable read.

@@ -9,6 +9,7 @@ import io.trireme.apiserver.authorization.NodeIdentity;
 import io.trireme.apiserver.rbac.Attributes;
 import io.trireme.apiserver.rbac.Authorizer;
 import io.trireme.config.feature.Feature;
+import io.trireme.node.kubelet.volumecopy.VolumeWork;
 import io.trireme.node.loadbalancer.AnnouncedPool;
 import io.trireme.operations.addons.AddonRoutes;
 
@@ -48,7 +49,9 @@ record AdministratorRoutes(Authorizer authorizer) implements Feature {
     private static boolean isGuarded(ApiRequest request, User user) {
         String path = request.path();
         // The pool comes with the key of its election.
-        if (path.startsWith(TASKS) || path.equals(AnnouncedPool.PATH)) {
+        if (path.startsWith(TASKS)
+                || path.startsWith(VolumeWork.PREFIX)
+                || path.equals(AnnouncedPool.PATH)) {
             return NodeIdentity.findName(user).isEmpty();
         }
         // An add-on's errors may quote a Secret.

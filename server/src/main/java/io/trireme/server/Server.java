@@ -31,6 +31,7 @@ import io.trireme.protection.history.HistoryRoutes;
 import io.trireme.protection.timeline.NodePositions;
 import io.trireme.protection.timeline.Timeline;
 import io.trireme.protection.timeline.TimelineRoute;
+import io.trireme.protection.volume.VolumeProtection;
 import io.trireme.server.console.ConsolePage;
 import io.trireme.server.images.ImageSourcesRoute;
 import io.trireme.server.monitoring.ResourceMetrics;
@@ -155,6 +156,15 @@ public final class Server implements AutoCloseable {
         features.add(
                 new HistoryRoutes(
                         core.archive().history(), core.resources().catalog(), reader, authorizer));
+        features.add(
+                new VolumeProtection(
+                        new VolumeProtection.Parts(
+                                config,
+                                core.store(),
+                                core.archive(),
+                                reader,
+                                core::admin,
+                                core.clock())));
         features.add(new SecretsRoutes(core.encryption(), core.archive()::sealKeys));
         features.add(new TimelineRoute(timeline));
         var positions = features.add(new NodePositions(timeline));

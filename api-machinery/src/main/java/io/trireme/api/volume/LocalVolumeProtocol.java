@@ -1,6 +1,9 @@
 package io.trireme.api.volume;
 
+import tools.jackson.databind.JsonNode;
+
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -13,6 +16,18 @@ import java.util.stream.Collectors;
  * request holds a name but no path.
  */
 public final class LocalVolumeProtocol {
+    /** The provisioner's name in StorageClasses and PersistentVolumes. */
+    public static final String PROVISIONER = "trireme.io/local";
+
+    /** On a PersistentVolume: the name of its provisioner. */
+    public static final String PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
+
+    /** Keeps a PersistentVolume until its node has removed the directory. */
+    public static final String FINALIZER = "storage.trireme.io/local-volume";
+
+    /** The key of a volume's node affinity. */
+    public static final String HOSTNAME = "kubernetes.io/hostname";
+
     /** The label of a node that provides local volumes; its value is {@code true}. */
     public static final String LABEL = "storage.trireme.io/local-volumes";
 
@@ -27,6 +42,12 @@ public final class LocalVolumeProtocol {
 
     /** On a PersistentVolume: the node has yet to put its deleted directory back. */
     public static final String RESTORING = "storage.trireme.io/restoring";
+
+    /**
+     * On a PersistentVolume: the id of the task that restores or moves it. No node mounts it
+     * meanwhile, and its node affinity may change.
+     */
+    public static final String FILLING = "storage.trireme.io/filling";
 
     /** On a Node: the deleted volumes whose data it keeps, newest first, and until when. */
     public static final String DELETED = "storage.trireme.io/deleted-volumes";
@@ -54,6 +75,21 @@ public final class LocalVolumeProtocol {
 
     public static boolean isVolumeName(String name) {
         return VOLUME.matcher(name).matches();
+    }
+
+    /** Returns the node of a PersistentVolume of this provisioner; empty for any other. */
+    public static Optional<String> findNode(JsonNode volume) {
+        JsonNode provisioner = volume.at("/metadata/annotations").path(PROVISIONED_BY);
+        if (!provisioner.asString("").equals(PROVISIONER) || !volume.at("/spec/local").isObject()) {
+            return Optional.empty();
+        }
+        return volume.at("/spec/nodeAffinity/required/nodeSelectorTerms")
+                .valueStream()
+                .flatMap(term -> term.path("matchExpressions").valueStream())
+                .filter(expression -> expression.path("key").asString("").equals(HOSTNAME))
+                .flatMap(expression -> expression.path("values").valueStream())
+                .map(JsonNode::asString)
+                .findFirst();
     }
 
     /** Returns an annotation's values by volume. Lines with an invalid name are skipped. */

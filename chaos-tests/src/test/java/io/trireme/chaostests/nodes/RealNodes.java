@@ -56,6 +56,12 @@ final class RealNodes implements AutoCloseable {
         return new RealNodes(RunningCluster.up(build, root, servers, nodes, "containerd", options));
     }
 
+    /** Starts a cluster whose files exist, such as a restored one. */
+    static RealNodes start(Path root, int servers, int nodes)
+            throws IOException, InterruptedException {
+        return new RealNodes(RunningCluster.up(root, servers, nodes, "containerd"));
+    }
+
     /**
      * For faults: {@code kill("node-1-agent")}, {@code pause("node-1-containerd")}, {@code
      * restart()}.

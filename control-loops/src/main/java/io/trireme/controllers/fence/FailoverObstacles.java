@@ -74,6 +74,12 @@ public final class FailoverObstacles {
                 .map(Obstacle::reason);
     }
 
+    /** The reason why a pod could run on no other node, with or without fenced failover. */
+    public static Optional<String> findTie(Pod pod, Cluster cluster) {
+        return new FailoverObstacles(FenceDeclaration.NONE, cluster, Optional.empty())
+                .findTieToNode(pod, cluster.volumes().apply(pod).toList());
+    }
+
     Optional<Obstacle> find(Pod pod) {
         return find(pod, new HashSet<>());
     }

@@ -102,7 +102,8 @@ public final class LocalProvisionerLoop {
         caches.claims()
                 .addHandler(
                         Handlers.each(claim -> {
-                            if (ProvisioningPlan.isRequested(claim)) {
+                            if (ProvisioningPlan.isRequested(claim)
+                                    || ProvisioningPlan.wantsMore(claim)) {
                                 queue.add(new Key.Claim(ObjectKey.of(claim)));
                             }
                         }));
@@ -124,10 +125,12 @@ public final class LocalProvisionerLoop {
                                     caches.nodes().find(ObjectKey.clusterScoped(name)),
                                     caches.volumes().byIndex(LOCAL_NODE, name));
             case Key.Claim(var name) -> {
-                var claim = caches.claims().find(name).filter(ProvisioningPlan::isRequested);
-                if (claim.isPresent()) {
+                var claim = caches.claims().find(name);
+                if (claim.filter(ProvisioningPlan::isRequested).isPresent()) {
                     provision(claim.get());
                     return Optional.of(REMINDER);
+                } else if (claim.filter(ProvisioningPlan::wantsMore).isPresent()) {
+                    expand(claim.get());
                 }
             }
         }
@@ -149,14 +152,42 @@ public final class LocalProvisionerLoop {
                 caches.classes().find(ObjectKey.clusterScoped(ProvisioningPlan.CLASS_NAME));
         if (own.isEmpty()) {
             var _ = create(classes, ProvisioningPlan.storageClass(!otherDefault));
-        } else if (otherDefault
-                && ProvisioningPlan.PROVISIONER.equals(own.get().getProvisioner())
-                && VolumeStates.annotation(own.get(), VolumeStates.DEFAULT_CLASS)
-                        .equals(Optional.of("true"))) {
+        } else if (ProvisioningPlan.PROVISIONER.equals(own.get().getProvisioner())) {
             StorageClass changed = ObjectCodec.copy(own.get());
-            changed.getMetadata().getAnnotations().put(VolumeStates.DEFAULT_CLASS, "false");
-            var _ = classes.update(changed);
+            if (otherDefault) {
+                changed.getMetadata()
+                        .getAnnotations()
+                        .replace(VolumeStates.DEFAULT_CLASS, "true", "false");
+            }
+            if (changed.getAllowVolumeExpansion() == null) {
+                changed.setAllowVolumeExpansion(true);
+            }
+            if (!changed.equals(own.get())) {
+                var _ = classes.update(changed);
+            }
         }
+    }
+
+    /** A directory has no size of its own, so only the numbers change. */
+    private void expand(PersistentVolumeClaim claim) throws InterruptedException {
+        Optional<PersistentVolume> volume =
+                caches.volumes()
+                        .find(ObjectKey.clusterScoped(VolumeStates.volumeOf(claim)))
+                        .filter(found -> LocalVolumePlan.findNode(found).isPresent());
+        if (volume.isEmpty()) {
+            return;
+        }
+        PersistentVolume grown = ObjectCodec.copy(volume.get());
+        if (VolumeStates.size(grown).compareTo(VolumeStates.size(claim)) < 0) {
+            grown.getSpec()
+                    .getCapacity()
+                    .put("storage", claim.getSpec().getResources().getRequests().get("storage"));
+            var _ = term.client().resource(PersistentVolume.class).update(grown);
+        }
+        PersistentVolumeClaim resized = ObjectCodec.copy(claim);
+        resized.getStatus().setCapacity(grown.getSpec().getCapacity());
+        var _ = term.client().resource(PersistentVolumeClaim.class).updateStatus(resized);
+        term.events().normal(claim, "VolumeResizeSuccessful", "Resize volume succeeded");
     }
 
     private void provision(PersistentVolumeClaim claim) throws InterruptedException {

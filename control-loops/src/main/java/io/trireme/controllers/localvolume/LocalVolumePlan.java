@@ -1,20 +1,18 @@
 package io.trireme.controllers.localvolume;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeSelector;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
-import io.fabric8.kubernetes.api.model.VolumeNodeAffinity;
 import io.trireme.api.volume.LocalVolumeProtocol;
+import io.trireme.client.json.ObjectCodec;
 import io.trireme.controllers.volume.VolumeStates;
 import io.trireme.controllers.workload.Finalizers;
 
-import java.util.List;
 import java.util.Optional;
 
 /** The next step for a provisioned volume. */
 final class LocalVolumePlan {
-    static final String FINALIZER = "storage.trireme.io/local-volume";
+    static final String FINALIZER = LocalVolumeProtocol.FINALIZER;
 
     sealed interface Step {
         record None() implements Step {}
@@ -36,20 +34,9 @@ final class LocalVolumePlan {
 
     /** Returns the node of a volume of this provisioner; empty for any other volume. */
     static Optional<String> findNode(PersistentVolume volume) {
-        if (!VolumeStates.annotation(volume, VolumeStates.PROVISIONED_BY)
-                        .equals(Optional.of(ProvisioningPlan.PROVISIONER))
-                || volume.getSpec().getLocal() == null) {
-            return Optional.empty();
-        }
-        return Optional.ofNullable(volume.getSpec().getNodeAffinity())
-                .map(VolumeNodeAffinity::getRequired)
-                .map(NodeSelector::getNodeSelectorTerms)
-                .orElse(List.of())
-                .stream()
-                .flatMap(term -> term.getMatchExpressions().stream())
-                .filter(expression -> ProvisioningPlan.HOSTNAME.equals(expression.getKey()))
-                .flatMap(expression -> expression.getValues().stream())
-                .findFirst();
+        return volume.getSpec().getLocal() == null
+                ? Optional.empty()
+                : LocalVolumeProtocol.findNode(ObjectCodec.toTree(volume));
     }
 
     /**

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.TopologySelectorLabelRequirement;
 import io.fabric8.kubernetes.api.model.TopologySelectorTerm;
 import io.fabric8.kubernetes.api.model.VolumeNodeAffinity;
@@ -23,9 +24,8 @@ import java.util.Optional;
 
 /** The objects that the provisioner creates, and the claims that it cannot serve. */
 final class ProvisioningPlan {
-    static final String PROVISIONER = "trireme.io/local";
+    static final String PROVISIONER = LocalVolumeProtocol.PROVISIONER;
     static final String CLASS_NAME = "local";
-    static final String HOSTNAME = "kubernetes.io/hostname";
 
     private ProvisioningPlan() {}
 
@@ -37,6 +37,7 @@ final class ProvisioningPlan {
                 .endMetadata()
                 .withProvisioner(PROVISIONER)
                 .withReclaimPolicy("Delete")
+                .withAllowVolumeExpansion(true)
                 .withVolumeBindingMode("WaitForFirstConsumer")
                 .withAllowedTopologies(
                         new TopologySelectorTerm(
@@ -52,6 +53,15 @@ final class ProvisioningPlan {
                 && claim.getMetadata().getDeletionTimestamp() == null
                 && VolumeStates.annotation(claim, "volume.kubernetes.io/storage-provisioner")
                         .equals(Optional.of(PROVISIONER));
+    }
+
+    /** Whether a bound claim asks for more than its status shows. */
+    static boolean wantsMore(PersistentVolumeClaim claim) {
+        Quantity has =
+                claim.getStatus() == null ? null : claim.getStatus().getCapacity().get("storage");
+        return has != null
+                && VolumeStates.isBound(claim)
+                && VolumeStates.size(claim).compareTo(has.getNumericalAmount()) > 0;
     }
 
     static String volumeName(PersistentVolumeClaim claim) {
@@ -90,7 +100,9 @@ final class ProvisioningPlan {
             PersistentVolumeClaim claim, StorageClass storageClass, String node, String path) {
         var onNode =
                 new NodeSelectorTerm(
-                        List.of(new NodeSelectorRequirement(HOSTNAME, "In", List.of(node))),
+                        List.of(
+                                new NodeSelectorRequirement(
+                                        LocalVolumeProtocol.HOSTNAME, "In", List.of(node))),
                         List.of());
         return new PersistentVolumeBuilder()
                 .withNewMetadata()

@@ -149,9 +149,8 @@ final class NodeLossSimulation {
     }
 
     private String whyStatefulPodStays(Pod pod) {
-        return Optional.of(pod)
-                .filter(FencedPods::isRequested)
-                .flatMap(fenceObstacle)
+        return fenceObstacle
+                .apply(pod)
                 .orElse(
                         "a StatefulSet's pod waits for an operator, unless it has the annotation %s: %s"
                                 .formatted(FencedPods.ANNOTATION, FencedPods.FENCED));

@@ -13,8 +13,8 @@ public interface NodeLossEvaluator {
      * Places the replacements of the node's pods one after the other, each on top of the earlier
      * ones. Extenders are not called, and nothing is preempted.
      *
-     * @param fenceObstacle finds why a pod that asks for fenced failover does not get it. It runs
-     *     on the scheduler's thread
+     * @param fenceObstacle finds why a pod does not get fenced failover, or would not if it asked.
+     *     It runs on the scheduler's thread
      * @throws IllegalStateException if the caches have not synced or the scheduler is closed
      */
     List<DisplacedPod> evaluateLoss(String nodeName, Function<Pod, Optional<String>> fenceObstacle)

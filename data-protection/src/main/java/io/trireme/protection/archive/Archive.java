@@ -147,6 +147,18 @@ public final class Archive implements AutoCloseable {
         uploader.orElseThrow().useUrl(samePlace);
     }
 
+    /** The setting {@code archive-url}, with its present credentials. */
+    public Optional<ArchiveUrl> findUrl() {
+        return uploader.map(Uploader::url);
+    }
+
+    /** The directory below that URL that this history writes to; empty before its first upload. */
+    public Optional<String> findDirectory() {
+        return UploaderClaim.find(store)
+                .filter(claim -> claim.clusterId().equals(config.clusterId()))
+                .map(UploaderClaim::directory);
+    }
+
     public MetricSource metrics() {
         return new ArchiveMetrics(this);
     }

@@ -1,15 +1,15 @@
 package io.trireme.protection.archive;
 
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import io.trireme.store.Revision;
 
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**

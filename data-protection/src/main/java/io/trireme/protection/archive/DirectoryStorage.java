@@ -88,13 +88,15 @@ record DirectoryStorage(Path directory) implements Storage {
             throw new IOException(
                     "the disk of " + directory + " is short: the archive must leave 1 GiB free");
         }
-        try (var file = NewFile.begin(unfinished.resolve(name));
+        Path target = directory.resolve(name);
+        Durable.createDirectories(target.getParent());
+        try (var file = NewFile.begin(unfinished.resolve(target.getFileName()));
                 var in = content.open()) {
             file.write(in::transferTo);
             if (ArchiveFile.isClosedSegment(name) && findLaterSegment(name).isEmpty()) {
                 Files.writeString(directory.resolve(LAST_SEGMENT), name);
             }
-            Durable.replace(file.part(), directory.resolve(name));
+            Durable.replace(file.part(), target);
         }
     }
 

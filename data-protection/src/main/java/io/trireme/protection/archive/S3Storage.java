@@ -1,7 +1,10 @@
 package io.trireme.protection.archive;
 
+import com.google.common.io.ByteSource;
+
 import io.trireme.config.ArchiveUrl;
 import io.trireme.config.ConfigException;
+import io.trireme.protection.volume.VolumeTask.Part;
 
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -24,10 +27,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /** A prefix in a bucket. Each file is one request, so an interrupted upload leaves nothing. */
-final class S3Storage implements Storage {
+final class S3Storage implements Storage, FileTree {
     /** An upload may take this long, and a second more for each {@link #BYTES_PER_SECOND_MIN}. */
     private static final Duration UPLOAD_LIMIT = Duration.ofSeconds(20);
 
@@ -166,6 +172,42 @@ final class S3Storage implements Storage {
         } catch (SdkException e) {
             throw failure(url, e);
         }
+    }
+
+    @Override
+    public SortedMap<String, Long> listBelow(String directory) throws IOException {
+        String prefix = url.prefix() + directory;
+        var sizes = new TreeMap<String, Long>();
+        try {
+            client.listObjectsV2Paginator(request -> request.bucket(url.bucket()).prefix(prefix))
+                    .contents()
+                    .forEach(one -> sizes.put(one.key().substring(prefix.length()), one.size()));
+            return sizes;
+        } catch (SdkException e) {
+            throw failure(url, e);
+        }
+    }
+
+    @Override
+    public Part read(String name, long first, OptionalLong last) throws IOException {
+        String range = "bytes=" + first + "-" + (last.isPresent() ? last.getAsLong() : "");
+        try {
+            var content =
+                    client.getObject(request ->
+                            request.bucket(url.bucket())
+                                    .key(url.prefix() + name)
+                                    .range(first == 0 && last.isEmpty() ? null : range));
+            return new Part(content, content.response().contentLength());
+        } catch (NoSuchKeyException _) {
+            throw new NoSuchFileException(name);
+        } catch (SdkException e) {
+            throw failure(url, e);
+        }
+    }
+
+    @Override
+    public void write(String name, ByteSource content) throws IOException {
+        write(name, content.size(), content::openStream);
     }
 
     @Override

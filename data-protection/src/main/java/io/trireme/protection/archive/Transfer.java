@@ -1,6 +1,5 @@
 package io.trireme.protection.archive;
 
-import java.util.LinkedHashSet;
 import io.trireme.config.pki.RecoveryKey;
 import io.trireme.store.ClusterVersion;
 
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 

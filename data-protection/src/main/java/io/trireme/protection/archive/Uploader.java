@@ -114,6 +114,10 @@ final class Uploader implements AutoCloseable {
         return gaps.get();
     }
 
+    ArchiveUrl url() {
+        return url;
+    }
+
     /** The next upload connects again, with this URL of the same place. */
     void useUrl(ArchiveUrl next) {
         url = next;

@@ -162,6 +162,11 @@ record UploaderClaim(String clusterId, String directory, Optional<Origin> origin
         }
     }
 
+    /** The claim as this member has it. */
+    static Optional<UploaderClaim> find(Store store) {
+        return key(store).find().flatMap(UploaderClaim::parse);
+    }
+
     /** Whether a quorum confirms that nobody has taken the claim since. */
     boolean isHeld(Store store) {
         return key(store)

@@ -119,7 +119,15 @@ final class KubeletFixture implements AutoCloseable, RunningPods {
                         "n1", Path.of("/"), directory, containerd.runtime(), List::of, null);
         var statistics = own(new NodeStatistics(sources, InstantSource.system(), System::nanoTime));
         var reports = new KubeletReports(null, List::of, statistics, null);
-        server = own(KubeletServer.open(config, context, containerd.runtime(), this, reports));
+        server =
+                own(
+                        KubeletServer.open(
+                                config,
+                                context,
+                                containerd.runtime(),
+                                this,
+                                reports,
+                                Optional.empty()));
         own(LogRotator.open(containerd.runtime(), InstantSource.system(), Duration.ofMillis(300)));
 
         var admin = client(adminTls());

@@ -13,6 +13,7 @@ import io.trireme.client.informer.SharedInformers;
 import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
+import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.GrpcContainerRuntime;
 import io.trireme.node.cri.RuntimeMetrics;
 import io.trireme.node.dns.ClusterDns;
@@ -29,6 +30,7 @@ import io.trireme.node.kubelet.server.LocalHealthPort;
 import io.trireme.node.kubelet.status.Machine;
 import io.trireme.node.kubelet.status.NetworkHealth;
 import io.trireme.node.kubelet.volume.LocalVolumeDirectories;
+import io.trireme.node.kubelet.volumecopy.VolumeWorker;
 import io.trireme.node.kubelet.wiring.Kubelet;
 import io.trireme.node.lease.LeaseExtension;
 import io.trireme.node.lease.LeaseGuard;
@@ -355,12 +357,7 @@ public final class Agent implements AutoCloseable {
                                 leaseGuard));
         kubeletPods = Optional.of(kubelet::pods);
         add(LogRotator.open(runtime));
-        add(
-                LocalVolumeDirectories.open(
-                        config.localVolumesDirectory(),
-                        config.localVolumesRetention(),
-                        kubeletConfig.rootDirectory().resolve("pods"),
-                        node));
+        var volumes = startLocalVolumes(kubeletConfig, kubelet, runtime, peerTls);
         var certificate =
                 add(ServingCertificate.open(node, directory, cluster.servers(), cluster.trust()));
         trust.addServingCertificate(certificate.rotation());
@@ -378,7 +375,8 @@ public final class Agent implements AutoCloseable {
                                             kubeletConfig,
                                             kubelet::healthProblems,
                                             kubelet.statistics(),
-                                            kubelet.probeMetrics())));
+                                            kubelet.probeMetrics()),
+                                    Optional.of(volumes.transfer())));
             server.listenAlso(config.nodeAddresses());
             server.listenAlso(List.of(LocalHealthPort.ADDRESS.getAddress()));
         } catch (ServerStartException e) {
@@ -387,6 +385,32 @@ public final class Agent implements AutoCloseable {
         add(
                 LocalHealthPort.open(
                         LocalHealthPort.ADDRESS, node.eventLoops(), kubelet::healthProblems));
+    }
+
+    private VolumeWorker startLocalVolumes(
+            KubeletConfig kubeletConfig, Kubelet kubelet, ContainerRuntime runtime, PeerTls peerTls)
+            throws IOException {
+        var directories =
+                add(
+                        LocalVolumeDirectories.open(
+                                config.localVolumesDirectory(),
+                                config.localVolumesRetention(),
+                                kubeletConfig.rootDirectory().resolve("pods"),
+                                node));
+        var access =
+                new VolumeWorker.Access(
+                        directory.path(TrustStore.CA_FILE),
+                        directory.path(NodeCertificate.client(config.nodeName()).fileName()),
+                        cluster.servers()::endpoints,
+                        peerTls);
+        return add(
+                VolumeWorker.open(
+                        node,
+                        directories,
+                        kubelet,
+                        runtime,
+                        config.kubelet().policy().eviction(),
+                        access));
     }
 
     private InetAddress clusterDns() throws IOException, InterruptedException {

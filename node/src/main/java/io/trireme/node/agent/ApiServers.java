@@ -92,6 +92,12 @@ final class ApiServers {
                 .toList();
     }
 
+    /** The candidates that the cluster names as its endpoints; all of them until it has. */
+    List<URI> endpoints() {
+        List<URI> known = discovered;
+        return candidates().stream().filter(one -> known.isEmpty() || known.contains(one)).toList();
+    }
+
     /** Follows the EndpointSlice that the servers maintain. */
     void follow(Informer<EndpointSlice> slices) {
         slices.addHandler(

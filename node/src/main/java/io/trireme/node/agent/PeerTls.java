@@ -1,7 +1,7 @@
 package io.trireme.node.agent;
 
 import io.trireme.api.io.SslContexts;
-import io.trireme.node.kubelet.image.ImageFetcher;
+import io.trireme.node.http.PeerConnection;
 
 import java.io.IOException;
 import java.security.cert.CertificateException;
@@ -15,7 +15,7 @@ import javax.net.ssl.SSLContext;
  * Mutual TLS to the kubelets of other nodes. A peer is known by its certificate's subject, because
  * the certificate of a node on a server's machine has no address.
  */
-final class PeerTls implements ImageFetcher.Tls {
+final class PeerTls implements PeerConnection.Tls {
     private final DataDirectory directory;
     private final String ownName;
     private final Supplier<List<X509Certificate>> cas;

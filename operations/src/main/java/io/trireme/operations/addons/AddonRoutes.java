@@ -5,8 +5,8 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.User;
+import io.trireme.config.admin.JsonRoute;
 import io.trireme.config.feature.Feature;
-import io.trireme.operations.JsonRoute;
 
 import java.io.IOException;
 import java.util.List;

@@ -5,9 +5,9 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.config.ServerConfig;
+import io.trireme.config.admin.JsonRoute;
 import io.trireme.config.admin.RejectedException;
 import io.trireme.config.feature.Feature;
-import io.trireme.operations.JsonRoute;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;

@@ -11,9 +11,9 @@ import io.trireme.client.ApiClientException;
 import io.trireme.common.pem.Pem;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
+import io.trireme.config.admin.JsonRoute;
 import io.trireme.config.feature.Feature;
 import io.trireme.config.pki.ClusterPki;
-import io.trireme.operations.JsonRoute;
 import io.trireme.operations.address.Membership;
 
 import java.io.IOException;

@@ -6,11 +6,11 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.User;
+import io.trireme.config.admin.JsonRoute;
 import io.trireme.config.admin.RejectedException;
 import io.trireme.config.feature.Feature;
 import io.trireme.config.pki.CaBundle;
 import io.trireme.config.pki.UserCertificate;
-import io.trireme.operations.JsonRoute;
 import io.trireme.operations.certificates.LoadedKeys;
 
 import org.slf4j.Logger;

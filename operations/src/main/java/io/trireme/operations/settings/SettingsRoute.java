@@ -4,7 +4,7 @@ import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.config.SettingsReport;
-import io.trireme.operations.JsonRoute;
+import io.trireme.config.admin.JsonRoute;
 
 import java.util.Optional;
 import java.util.SortedMap;

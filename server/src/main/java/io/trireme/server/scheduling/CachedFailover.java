@@ -58,7 +58,10 @@ record CachedFailover(ObjectReader objects, Supplier<List<Node>> nodes) {
                 .toList();
     }
 
-    /** By uid, why each fenced pod among all pods of a node cannot move. */
+    /**
+     * By uid, why each fenced pod among all pods of a node cannot move, and why a fence would not
+     * help the others that have claims.
+     */
     Map<String, String> obstacles(String node, List<Pod> pods) {
         FenceDeclaration fence =
                 objects.find(LEASES, NODE_LEASES, node)
@@ -68,10 +71,13 @@ record CachedFailover(ObjectReader objects, Supplier<List<Node>> nodes) {
                 new FailoverObstacles.Cluster(this::volumesOf, this::findDriver, nodes, _ -> pods);
         var obstacles = new HashMap<String, String>();
         for (Pod pod : pods) {
+            Optional<String> obstacle = Optional.empty();
             if (FencedPods.isRequested(pod)) {
-                FailoverObstacles.find(pod, fence, cluster)
-                        .ifPresent(reason -> obstacles.put(pod.getMetadata().getUid(), reason));
+                obstacle = FailoverObstacles.find(pod, fence, cluster);
+            } else if (!PodClaims.of(pod).isEmpty()) {
+                obstacle = FailoverObstacles.findTie(pod, cluster);
             }
+            obstacle.ifPresent(reason -> obstacles.put(pod.getMetadata().getUid(), reason));
         }
         return obstacles;
     }

@@ -1,6 +1,7 @@
 package io.trireme.server.scheduling;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.FencedPods;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.config.feature.Feature;
 import io.trireme.config.report.Problem;
@@ -17,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The status's warning of fenced pods that would stop with their node and not move. The search asks
@@ -87,7 +89,12 @@ public final class FailoverSurvey implements Feature {
                     scheduler.evaluateLoss(node, _ -> Optional.empty()).stream()
                             .map(DisplacedPod::pod)
                             .toList();
-            Set<String> uids = failover.obstacles(node, pods).keySet();
+            Set<String> uids =
+                    pods.stream()
+                            .filter(FencedPods::isRequested)
+                            .map(pod -> pod.getMetadata().getUid())
+                            .filter(failover.obstacles(node, pods)::containsKey)
+                            .collect(Collectors.toSet());
             hindered.addAll(uids);
             long count = uids.stream().filter(suspects::contains).count();
             if (count > 0 && found.size() < NAMED_MAX) {

@@ -221,6 +221,19 @@ final class NodeLossExplainerTest {
     }
 
     @Test
+    void podWithALocalVolumeHasAnObstacleThatNoFenceWouldRemove() throws InterruptedException {
+        addFencedPod();
+        Pod pod = displaced.get("a").getFirst().pod();
+        pod.getMetadata().getAnnotations().clear();
+        assertEquals(Map.of(), new CachedFailover(objects).obstacles("a", List.of(pod)));
+
+        objects.find(NodeLossExplainer.VOLUMES, "", "disk").orElseThrow().withObject("/spec/local");
+
+        String obstacle = new CachedFailover(objects).obstacles("a", List.of(pod)).get("u");
+        assertTrue(obstacle.startsWith("its volume disk is local to the node"), obstacle);
+    }
+
+    @Test
     void statusWarnsOfALastingObstacleUntilItIsRemoved() throws InterruptedException {
         addFencedPod();
         var _ = declare();

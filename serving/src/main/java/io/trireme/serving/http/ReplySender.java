@@ -173,7 +173,7 @@ final class ReplySender {
                             sent[0] = true;
                             channel.writeHead(head(reply, framing, gzip, length));
                         },
-                        request.headers().acceptsGzip());
+                        request.headers().acceptsGzip() && !reply.headers().has("Content-Length"));
         try (body) {
             reply.writer().writeTo(body);
             body.finish();

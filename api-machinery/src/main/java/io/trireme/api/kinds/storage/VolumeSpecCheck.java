@@ -5,6 +5,7 @@ import io.trireme.api.kinds.PathCheck;
 import io.trireme.api.kinds.Problems;
 import io.trireme.api.kinds.StructDiff;
 import io.trireme.api.names.Names;
+import io.trireme.api.volume.LocalVolumeProtocol;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -243,6 +244,11 @@ final class VolumeSpecCheck {
         }
     }
 
+    private static boolean isMoving(ObjectNode volume) {
+        return Fields.has(volume, "metadata", "annotations", LocalVolumeProtocol.FILLING)
+                && LocalVolumeProtocol.findNode(volume).isPresent();
+    }
+
     /** Kubernetes looks at an updated volume twice. */
     static void volumeUpdate(ObjectNode object, ObjectNode before, Problems problems) {
         volume(object, problems);
@@ -256,7 +262,9 @@ final class VolumeSpecCheck {
                             + StructDiff.of(StructDiff.VOLUME_SOURCE, specBefore, wanted));
         }
         problems.immutable("volumeMode", spec.path("volumeMode"), specBefore.path("volumeMode"));
-        VolumeAffinityCheck.update(spec, specBefore, problems);
+        if (!isMoving(object) && !isMoving(before)) {
+            VolumeAffinityCheck.update(spec, specBefore, problems);
+        }
         if (Fields.has(specBefore, "volumeAttributesClassName")
                 && !Fields.has(spec, "volumeAttributesClassName")) {
             problems.forbidden(

@@ -69,7 +69,7 @@ public final class BackupCommand extends CommandGroup {
     @Command(
             name = "status",
             description = {
-                "Shows each server's last backup and archive, the off-site copy and the last rehearsals.",
+                "Shows each server's last backup and archive, the off-site copy, the last rehearsals and the copies of volumes.",
                 "Exits with 1 if there is a warning."
             },
             mixinStandardHelpOptions = true)
@@ -98,7 +98,7 @@ public final class BackupCommand extends CommandGroup {
     @Command(
             name = "verify",
             description = {
-                "Restores the newest moment into a scratch server, and decrypts every Secret.",
+                "Restores the newest moment into a scratch server, decrypts every Secret, and checks the copies of volumes.",
                 "It needs no cluster and no root, changes nothing, and connects only to the bucket. Exits with 1 if the backup did not restore."
             },
             mixinStandardHelpOptions = true)

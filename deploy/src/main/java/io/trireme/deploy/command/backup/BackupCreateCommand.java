@@ -7,10 +7,13 @@ import io.trireme.deploy.command.ClusterTarget;
 import io.trireme.deploy.command.ProgressDisplay;
 import io.trireme.deploy.command.ServerResponses;
 import io.trireme.deploy.command.TimeoutOption;
+import io.trireme.deploy.command.volume.VolumeListing;
+import io.trireme.deploy.command.volume.VolumeTasks;
 import io.trireme.operations.backups.BackupRoutes;
 import io.trireme.protection.backup.BackupTransfer;
 import io.trireme.protection.backup.NewFile;
 import io.trireme.protection.backup.RestorePoint;
+import io.trireme.protection.volume.VolumeRequest;
 import io.trireme.store.backup.BackupFileException;
 
 import picocli.CommandLine.Command;
@@ -27,6 +30,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** Saves the store of a running cluster to one file. */
@@ -35,7 +39,8 @@ import java.util.concurrent.Callable;
         description = {
             "Saves the store of a running cluster to a new file and verifies it.",
             "Secrets are in it as they are stored: encrypted, if encryption is on.",
-            "The CAs and keys are sealed beside it in FILE.secrets."
+            "The CAs and keys are sealed beside it in FILE.secrets.",
+            "With an off-site archive, it first copies the local volumes there, and exits with 1 if one fails."
         },
         mixinStandardHelpOptions = true)
 final class BackupCreateCommand implements Callable<Integer> {
@@ -54,6 +59,9 @@ final class BackupCreateCommand implements Callable<Integer> {
             description = "query the cluster, print what would be saved, and exit")
     private boolean dryRun;
 
+    @Option(names = "--no-volumes", description = "do not copy the local volumes")
+    private boolean noVolumes;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         return display.reporting(this::run);
@@ -65,11 +73,14 @@ final class BackupCreateCommand implements Callable<Integer> {
                 var client = cluster.client(timeout.orElse(TIMEOUT))) {
             result.put("dryRun", dryRun).put("file", data.target().toString());
             var plan = AdminClient.emptyPost(BackupRoutes.PLAN);
-            explain(data.target(), ServerResponses.first(client, plan, BackupRoutes.Preview.class));
+            var source = ServerResponses.first(client, plan, BackupRoutes.Preview.class);
+            explain(data.target(), source);
             PrintWriter out = spec.commandLine().getOut();
             if (BackupText.ends(out, dryRun)) {
                 return 0;
             }
+            boolean volumesCopied = noVolumes || !source.hasLeader() || copyVolumes(client, out);
+            result.put("volumesFailed", !volumesCopied);
             RestorePoint point;
             try (var response = client.open(AdminClient.emptyPost(BackupRoutes.DOWNLOAD))) {
                 point = BackupTransfer.receive(response, data, secrets);
@@ -85,9 +96,30 @@ final class BackupCreateCommand implements Callable<Integer> {
             if (cluster.findLocal().isPresent()) {
                 keepLocalKeys(point);
             }
-            return 0;
+            return volumesCopied ? 0 : 1;
         } catch (BackupFileException e) {
             throw new IOException("the received data is not a valid backup: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns whether none has failed. The store is saved in any case. */
+    private static boolean copyVolumes(AdminClient client, PrintWriter out)
+            throws InterruptedException {
+        try {
+            Optional<VolumeRequest.Claims> claims = VolumeListing.find(client);
+            if (claims.isEmpty() || claims.get().items().isEmpty()) {
+                return true;
+            } else if (!claims.get().offSite()) {
+                out.println("The local volumes are not copied, because archive-url is not set.");
+                return true;
+            }
+            var tasks = new VolumeTasks(client, out);
+            var request = VolumeRequest.of(VolumeRequest.Verb.BACKUP, "", "");
+            boolean complete = tasks.explain(request).omissions().isEmpty();
+            return !VolumeTasks.anyFailed(tasks.await(tasks.submit(request))) && complete;
+        } catch (IOException e) {
+            out.println("warning: the local volumes were not copied: " + e.getMessage());
+            return false;
         }
     }
 

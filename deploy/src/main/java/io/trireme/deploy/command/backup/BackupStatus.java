@@ -2,15 +2,19 @@ package io.trireme.deploy.command.backup;
 
 import io.trireme.config.admin.AdminClient;
 import io.trireme.deploy.command.ServerResponses;
+import io.trireme.deploy.command.volume.VolumeListing;
 import io.trireme.operations.backups.BackupRoutes;
 import io.trireme.operations.status.StatusTable;
 import io.trireme.protection.archive.ArchiveRoutes;
 import io.trireme.protection.archive.ArchiveStatus;
+import io.trireme.protection.volume.ClaimStatus;
+import io.trireme.protection.volume.VolumeRequest;
 
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -18,6 +22,7 @@ import java.util.TreeMap;
 record BackupStatus(
         SortedMap<String, BackupRoutes.Schedule> schedules,
         SortedMap<String, ArchiveStatus> archives,
+        List<ClaimStatus> volumes,
         List<String> warnings) {
     static BackupStatus read(AdminClient client, InstantSource clock)
             throws IOException, InterruptedException {
@@ -49,7 +54,15 @@ record BackupStatus(
                     }
                 });
         warnings.addAll(new ArchiveReport(archives).warnings(clock.instant()));
-        return new BackupStatus(schedules, archives, warnings);
+        List<ClaimStatus> volumes = List.of();
+        try {
+            Optional<VolumeRequest.Claims> claims = VolumeListing.find(client);
+            volumes = claims.map(VolumeRequest.Claims::items).orElse(volumes);
+            claims.ifPresent(found -> found.problems().forEach(one -> warnings.add(one.text())));
+        } catch (IOException e) {
+            warnings.add("the local volumes are not listed: " + e.getMessage());
+        }
+        return new BackupStatus(schedules, archives, volumes, warnings);
     }
 
     String text() {
@@ -60,6 +73,9 @@ record BackupStatus(
                                 name,
                                 own.scheduled() ? "on" : "off",
                                 ArchiveReport.time(own.last()))));
-        return StatusTable.table(rows) + "\n" + new ArchiveReport(archives).text(warnings);
+        return StatusTable.table(rows)
+                + "\n"
+                + (volumes.isEmpty() ? "" : VolumeListing.table(volumes) + "\n")
+                + new ArchiveReport(archives).text(warnings);
     }
 }

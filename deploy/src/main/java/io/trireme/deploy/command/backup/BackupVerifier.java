@@ -9,9 +9,14 @@ import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.machine.cluster.LocalSettings;
 import io.trireme.machine.cluster.RestoredCluster;
 import io.trireme.protection.archive.ArchiveSource;
+import io.trireme.protection.archive.FileTree;
 import io.trireme.protection.archive.Replay;
 import io.trireme.protection.archive.RestoreTarget;
 import io.trireme.protection.backup.RestorePoint;
+import io.trireme.protection.volume.Copy;
+import io.trireme.protection.volume.CopyRecords;
+import io.trireme.protection.volume.LocalRestic;
+import io.trireme.protection.volume.Repository;
 import io.trireme.server.ScratchServer;
 import io.trireme.store.Revision;
 import io.trireme.store.StoreException;
@@ -43,6 +48,7 @@ final class BackupVerifier {
     private final Path work;
     private final Consumer<String> progress;
     private final List<String> warnings = new ArrayList<>();
+    private final List<Copy> volumes = new ArrayList<>();
     private List<ArchiveSource.Stretch> stretches = List.of();
     private List<ArchiveSource.Gap> gaps = List.of();
     private Optional<Instant> archiveEnd = Optional.empty();
@@ -71,7 +77,11 @@ final class BackupVerifier {
                         "the archive is that of the cluster %s, but this is %s; see `trireme backup status`"
                                 .formatted(found, clusterId.orElseThrow()));
             }
-            newest = Optional.of(restore(point));
+            VerifyReport.Moment moment = restore(point);
+            if (ArchiveUrl.isArchive(source)) {
+                checkVolumes(ArchiveUrl.parse(source));
+            }
+            newest = Optional.of(moment);
         } catch (IOException
                 | UncheckedIOException
                 | ConfigException
@@ -87,7 +97,15 @@ final class BackupVerifier {
                             : e.getMessage();
         }
         return new VerifyReport(
-                source, newest.isPresent(), problem, newest, keys.ids(), stretches, gaps, warnings);
+                source,
+                newest.isPresent(),
+                problem,
+                newest,
+                keys.ids(),
+                stretches,
+                gaps,
+                volumes,
+                warnings);
     }
 
     private RestorePoint read(String source) throws IOException {
@@ -136,6 +154,25 @@ final class BackupVerifier {
                 summary.keys(),
                 secrets,
                 decrypted);
+    }
+
+    /** A copy with another recovery key may be another cluster's, so it is no failure. */
+    private void checkVolumes(ArchiveUrl url) throws IOException, InterruptedException {
+        try (var files = FileTree.open(url)) {
+            List<Copy> all = new CopyRecords(files).list().copies();
+            for (List<Copy> copies : CopyRecords.byVolume(all.stream()).values()) {
+                Repository repository = copies.getLast().repository();
+                if (keys.find(repository.keyId()).isEmpty()) {
+                    warnings.add(
+                            "the newest copy of the volume %s needs the recovery key %s"
+                                    .formatted(repository.volume(), repository.keyId()));
+                    continue;
+                }
+                progress.accept("Checking the copies in " + repository.path() + ".");
+                new LocalRestic(files, keys).check(repository, copies, "10%");
+                volumes.add(copies.getLast());
+            }
+        }
     }
 
     private LocalCluster install(RestorePoint point) throws IOException {

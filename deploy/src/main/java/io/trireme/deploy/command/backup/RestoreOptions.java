@@ -8,6 +8,7 @@ import io.trireme.deploy.command.ClusterOptions;
 import io.trireme.deploy.command.Prompt;
 import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.machine.cluster.LocalSettings;
+import io.trireme.machine.cluster.NodeRuntime;
 import io.trireme.machine.cluster.RestoredCluster;
 import io.trireme.machine.install.OldServers;
 import io.trireme.operations.recovery.Founding;
@@ -74,8 +75,14 @@ final class RestoreOptions {
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "0 to 100 hollow nodes (default: ${DEFAULT-VALUE})")
+            description = "0 to 100 nodes (default: ${DEFAULT-VALUE})")
     private int nodes = 3;
+
+    @Option(
+            names = "--runtime",
+            paramLabel = "RUNTIME",
+            description = "hollow (the default), or containerd for real nodes, as with `up`")
+    private Optional<NodeRuntime> runtime = Optional.empty();
 
     @Option(
             names = "--port",
@@ -167,7 +174,12 @@ final class RestoreOptions {
         var cluster =
                 RestoredCluster.make(
                         place,
-                        new LocalCluster.Shape(Optional.of(servers), Optional.of(nodes), port),
+                        new LocalCluster.Shape(
+                                Optional.of(servers),
+                                Optional.of(nodes),
+                                port,
+                                runtime,
+                                Optional.empty()),
                         point,
                         first,
                         InstantSource.system(),
@@ -176,6 +188,11 @@ final class RestoreOptions {
             LocalSettings.change(cluster, keys.settings(), List.of());
         }
         out.printf("%nRestored. Start it with:%n  %s%n", CommandHint.of("up", cluster.folder()));
+        if (cluster.layout().hasRealNodes() && !point.isDrill()) {
+            out.printf(
+                    "Then fill its local volumes from their copies with:%n  %s%n",
+                    CommandHint.of("volume restore --all --lost", cluster.folder()));
+        }
     }
 
     private void restoreServer(Path configurationFile, RestorePoint read, Revision first)
@@ -186,6 +203,7 @@ final class RestoreOptions {
                         "--kubeconfig",
                         "--servers",
                         "--nodes",
+                        "--runtime",
                         "--port",
                         RestoreKeyOptions.PROVIDER_CONFIG,
                         RestoreKeyOptions.ALLOW_MISSING)) {

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
@@ -56,6 +57,9 @@ public final class RestoreSource {
                     "restore a copy that can run beside the original: leave out archive-url, the virtual IP, the load balancer pool, the webhook settings and the Nodes")
     private boolean drill;
 
+    /** A relative time is resolved once. */
+    private Optional<Instant> asked = Optional.empty();
+
     /** A restore; returns the exit code. */
     public interface Work<E extends Exception> {
         int run(RestorePoint point) throws IOException, E;
@@ -67,6 +71,13 @@ public final class RestoreSource {
 
     public boolean hasPoint() {
         return time.isPresent() || revision.isPresent();
+    }
+
+    /** The time of the restored objects, unless they are an archive's newest. */
+    public Optional<Instant> findMoment(String from, RestorePoint point) {
+        return Optional.of(point.summary().origin().createdAt())
+                .map(last -> asked.orElse(last))
+                .filter(_ -> hasPoint() || !ArchiveUrl.isArchive(from));
     }
 
     /** Runs a restore on a backup file, or on one that is assembled from an archive. */
@@ -133,6 +144,7 @@ public final class RestoreSource {
                         time.get(),
                         InstantSource.system().instant().truncatedTo(ChronoUnit.MILLIS),
                         zone);
+        asked = Optional.of(point.time());
         progress.accept(
                 "--to-time is %s, which is %s in %s."
                         .formatted(

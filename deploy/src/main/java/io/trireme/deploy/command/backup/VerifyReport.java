@@ -2,9 +2,11 @@ package io.trireme.deploy.command.backup;
 
 import io.trireme.protection.archive.ArchiveSource.Gap;
 import io.trireme.protection.archive.ArchiveSource.Stretch;
+import io.trireme.protection.volume.Copy;
 
 import java.io.PrintWriter;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +16,7 @@ import java.util.Optional;
  * @param problem why it would not restore; empty if it would
  * @param recoveryKeys the ids of the keys that were given
  * @param stretches by the names of an archive's files; only the newest moment is restored
+ * @param volumes the newest copy of each local volume, whose repository has passed a check
  */
 record VerifyReport(
         String source,
@@ -23,6 +26,7 @@ record VerifyReport(
         List<String> recoveryKeys,
         List<Stretch> stretches,
         List<Gap> gaps,
+        List<Copy> volumes,
         List<String> warnings) {
     /**
      * The moment that was restored.
@@ -59,6 +63,15 @@ record VerifyReport(
         }
         if (gaps.isEmpty() && !stretches.isEmpty() && restorable) {
             BackupText.line(out, "gaps", "none");
+        }
+        for (Copy copy : volumes) {
+            BackupText.line(
+                    out,
+                    "volume",
+                    "%s has a complete copy of %s"
+                            .formatted(
+                                    copy.repository().volume(),
+                                    copy.time().truncatedTo(ChronoUnit.SECONDS)));
         }
         warnings.forEach(warning -> BackupText.line(out, "warning", warning));
         out.flush();

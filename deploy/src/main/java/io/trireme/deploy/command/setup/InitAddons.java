@@ -80,7 +80,7 @@ final class InitAddons {
                 .retry(() -> AddonOptions.plan(client, change), IOException.class::isInstance);
     }
 
-    private static Endpoint connection(Path serverConfig) {
+    static Endpoint connection(Path serverConfig) {
         ServerConfig server = ServerConfig.load(serverConfig, List.of());
         return Endpoint.asAdmin(server.apiBind().reachedHere(), server.pkiDir());
     }

@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -90,6 +91,7 @@ public final class InitCommand implements Callable<Integer> {
     @Mixin private RestoreSource source;
     @Mixin private InitImport imported;
     @Mixin private InitAddons addons;
+    @Mixin private InitVolumes volumes;
     @Mixin private MachineRun run;
     @Mixin private Prompt prompt;
 
@@ -142,6 +144,11 @@ public final class InitCommand implements Callable<Integer> {
             throw new ConfigException(
                     "--restore and --import keep the old cluster's secrets, so leave out --secrets-file");
         }
+        if (volumes.isDeclared() && (from == null || source.isDrill())) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--nodes-lost needs --restore, and does not go with --drill");
+        }
         addons.read();
         if (from == null) {
             if (source.hasPoint()) {
@@ -154,7 +161,7 @@ public final class InitCommand implements Callable<Integer> {
             if (secrets.isPresent()) {
                 return run.run(machine -> initUnattended(machine, secrets.get(), lifetime));
             }
-            return init(Optional.empty(), lifetime);
+            return init(Optional.empty(), Optional.empty(), lifetime);
         }
         return source.withRestorePoint(
                 from,
@@ -171,11 +178,13 @@ public final class InitCommand implements Callable<Integer> {
                                     ArchiveUrl.isArchive(from)
                                             ? restore.from(ArchiveUrl.parse(from))
                                             : restore),
+                            source.findMoment(from, point),
                             lifetime);
                 });
     }
 
-    private int init(Optional<Restore> restore, Optional<Duration> lifetime)
+    private int init(
+            Optional<Restore> restore, Optional<Instant> moment, Optional<Duration> lifetime)
             throws IOException, InterruptedException {
         return run.run(machine -> {
             MachineSpec own = machineSpec();
@@ -213,6 +222,7 @@ public final class InitCommand implements Callable<Integer> {
             if (restore.isPresent() && !source.isDrill()) {
                 run.result(
                         "\nJoin the old cluster's other machines again, or delete their Nodes. A surviving server must first run `trireme leave --force`, with --delete-cluster if it was the only server.");
+                volumes.submit(MachineFiles.SYSTEM.serverConfig(), moment, run::result);
             }
             addons.submit(MachineFiles.SYSTEM.serverConfig(), run::result);
             return new Report(

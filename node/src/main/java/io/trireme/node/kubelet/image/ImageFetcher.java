@@ -1,19 +1,15 @@
 package io.trireme.node.kubelet.image;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.google.common.net.HostAndPort;
 import com.google.common.util.concurrent.Striped;
 
 import io.trireme.client.ApiClient;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.http.PeerConnection;
 import io.trireme.node.task.Deadline;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.Proxy;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Optional;
@@ -21,25 +17,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Lock;
 
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLContext;
 
 /** The client of other nodes' {@link ImageSender}s. Any thread may call it. */
 public final class ImageFetcher implements PeerImages {
     static final int PARALLEL_MAX = 3;
 
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration BUSY_PAUSE = Duration.ofSeconds(1);
     private static final Duration BUSY_TIMEOUT = Duration.ofMinutes(2);
-    private static final int MESSAGE_BYTES_MAX = 300;
     private static final int LOCK_STRIPES = 1024;
-
-    /** The source of contexts that present this node's certificate. */
-    @FunctionalInterface
-    public interface Tls {
-        /** The context accepts only the serving certificate of this node. */
-        SSLContext to(String node) throws IOException;
-    }
 
     private static final class BusyException extends IOException {
         private static final long serialVersionUID = 1L;
@@ -52,11 +38,11 @@ public final class ImageFetcher implements PeerImages {
     private final ApiClient client;
     private final ContainerRuntime runtime;
     private final Ctr ctr;
-    private final Tls tls;
+    private final PeerConnection.Tls tls;
     private final Semaphore slots = new Semaphore(PARALLEL_MAX, true);
     private final Striped<Lock> byImage = Striped.lazyWeakLock(LOCK_STRIPES);
 
-    public ImageFetcher(ApiClient client, ContainerRuntime runtime, Tls tls) {
+    public ImageFetcher(ApiClient client, ContainerRuntime runtime, PeerConnection.Tls tls) {
         this.client = client;
         this.runtime = runtime;
         this.ctr = new Ctr(runtime);
@@ -118,15 +104,13 @@ public final class ImageFetcher implements PeerImages {
     private void transfer(
             ImageSources.Peer peer, ImageSources.Query query, ImageReference image, String digest)
             throws IOException, InterruptedException {
-        HttpsURLConnection connection = connect(peer, query, digest);
+        HttpsURLConnection connection =
+                new PeerConnection(tls, peer.name(), peer.address(), peer.port())
+                        .open("/images/" + digest + "?" + query.encoded(), READ_TIMEOUT);
         int status = connection.getResponseCode();
         if (status != 200) {
-            try (InputStream body = connection.getErrorStream()) {
-                byte[] text = body == null ? new byte[0] : body.readNBytes(MESSAGE_BYTES_MAX);
-                throw status == 429
-                        ? new BusyException()
-                        : new IOException(status + " " + new String(text, UTF_8).strip());
-            }
+            String failure = PeerConnection.readFailure(connection);
+            throw status == 429 ? new BusyException() : new IOException(failure);
         }
         String provisional = ImageStream.provisionalName(image);
         var names = new ArrayList<String>();
@@ -139,19 +123,5 @@ public final class ImageFetcher implements PeerImages {
             ctr.tag(provisional, name);
         }
         ctr.untag(provisional);
-    }
-
-    /** Unlike the JDK's newer client, this one has a timeout for each read of the body. */
-    private HttpsURLConnection connect(
-            ImageSources.Peer peer, ImageSources.Query query, String digest) throws IOException {
-        var address = HostAndPort.fromParts(peer.address(), peer.port());
-        var uri = URI.create("https://%s/images/%s?%s".formatted(address, digest, query.encoded()));
-        var connection = (HttpsURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
-        connection.setSSLSocketFactory(tls.to(peer.name()).getSocketFactory());
-        connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
-        connection.setReadTimeout((int) READ_TIMEOUT.toMillis());
-        connection.setInstanceFollowRedirects(false);
-        connection.setRequestProperty("Connection", "close");
-        return connection;
     }
 }

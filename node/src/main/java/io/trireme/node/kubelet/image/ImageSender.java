@@ -4,7 +4,6 @@ import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.BodySink;
 import io.trireme.apiserver.HttpHeaders;
-import io.trireme.apiserver.User;
 import io.trireme.client.ApiClient;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.v1.Cri;
@@ -19,7 +18,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
-import java.util.Optional;
 
 /**
  * {@code GET /images/DIGEST?namespace=&pod=&image=} of the kubelet's server: an {@link ImageStream}
@@ -28,7 +26,6 @@ import java.util.Optional;
 public final class ImageSender {
     private static final Logger log = LoggerFactory.getLogger(ImageSender.class);
     private static final String PATH = "/images/";
-    private static final String NODE_USER = "system:node:";
     private static final int PARALLEL_MAX = 8;
     private static final int CHUNK_BYTES = 64 * 1024;
 
@@ -51,28 +48,18 @@ public final class ImageSender {
     }
 
     /**
-     * @param caller as its client certificate names it
+     * @param node the caller, as its client certificate names it
      */
-    public void handle(ApiRequest request, Optional<User> caller, Responder responder)
+    public void handle(ApiRequest request, String node, Responder responder)
             throws IOException, InterruptedException {
-        Optional<String> node =
-                caller.filter(user -> user.in(User.NODES) && user.name().startsWith(NODE_USER))
-                        .map(user -> user.name().substring(NODE_USER.length()));
-        if (node.isEmpty()) {
-            responder.send(
-                    TextReply.of(
-                            caller.isEmpty() ? 401 : 403,
-                            "images need a node's client certificate"));
-        } else if (!request.method().equals("GET")) {
-            responder.send(TextReply.of(405, "405: Method Not Allowed"));
-        } else if (!transfers.tryAcquire(node.get(), 1)) {
+        if (!transfers.tryAcquire(node, 1)) {
             responder.send(TextReply.of(429, "too many image transfers"));
-        } else {
-            try {
-                responder.send(reply(request, node.get()));
-            } finally {
-                transfers.release(node.get(), 1);
-            }
+            return;
+        }
+        try {
+            responder.send(reply(request, node));
+        } finally {
+            transfers.release(node, 1);
         }
     }
 

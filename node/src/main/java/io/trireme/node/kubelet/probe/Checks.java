@@ -12,6 +12,8 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
+import io.trireme.node.kubelet.cgroup.PodCgroups;
+import io.trireme.node.kubelet.cgroup.PodPauses;
 import io.trireme.node.kubelet.env.ContainerConfigException;
 import io.trireme.node.kubelet.env.VariableExpansion;
 import io.trireme.node.kubelet.pod.PodPlan;
@@ -37,6 +39,8 @@ public final class Checks {
     private final HttpProbe http;
     private final ProbeMetrics metrics = new ProbeMetrics();
 
+    private final PodPauses pauses = new PodPauses(PodCgroups.MOUNT);
+
     public Checks(ContainerRuntime runtime, EventLoopGroup eventLoops) {
         this.runtime = runtime;
         this.eventLoops = eventLoops;
@@ -45,6 +49,11 @@ public final class Checks {
 
     public ProbeMetrics metrics() {
         return metrics;
+    }
+
+    /** The pauses for which no probe fails. */
+    public PodPauses pauses() {
+        return pauses;
     }
 
     CheckResult probe(Probe probe, CheckTarget target) throws InterruptedException {

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.trireme.client.events.EventRecorder;
 import io.trireme.common.loop.Wakeup;
+import io.trireme.node.kubelet.cgroup.PodPauses;
 import io.trireme.node.kubelet.pod.ProbeKind;
 import io.trireme.node.kubelet.pod.ProbeState;
 import io.trireme.node.task.Deadline;
@@ -107,7 +108,24 @@ public final class ContainerProber implements AutoCloseable {
         }
     }
 
+    /** A probe that a pause of the pod has failed is repeated. */
     private CheckResult check(Probe probe) throws InterruptedException {
+        PodPauses pauses = parts.checks().pauses();
+        String uid = pod.getMetadata().getUid();
+        while (true) {
+            var began = Deadline.now();
+            if (!pauses.wasPaused(uid, began)) {
+                CheckResult result = checkOnce(probe);
+                if (result.outcome() == CheckResult.Outcome.SUCCESS
+                        || !pauses.wasPaused(uid, began)) {
+                    return result;
+                }
+            }
+            Thread.sleep(100);
+        }
+    }
+
+    private CheckResult checkOnce(Probe probe) throws InterruptedException {
         if (probe.getExec() == null) {
             return parts.checks().probe(probe, target);
         }

@@ -18,6 +18,8 @@ enum Endpoint {
     NODE_LOGS("logs", "log"),
     /** The control plane decides on each transfer, and no permission replaces that. */
     IMAGES("images"),
+    /** As for images. */
+    VOLUMES("volumes"),
     OTHER("other", "proxy");
 
     private final String segment;

@@ -2,9 +2,11 @@ package io.trireme.node.kubelet.server;
 
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
+import io.trireme.apiserver.User;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.kubelet.RunningPods;
 import io.trireme.node.kubelet.image.ImageSender;
+import io.trireme.node.kubelet.volumecopy.VolumeTransfer;
 import io.trireme.serving.TextReply;
 import io.trireme.serving.http.PlainTextFailures;
 import io.trireme.serving.http.RequestHandler;
@@ -12,6 +14,7 @@ import io.trireme.serving.http.RequestHandler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** The path of a request: authentication, authorization, then its endpoint. */
 record KubeletHandler(
@@ -24,9 +27,11 @@ record KubeletHandler(
         NodeLogsEndpoint nodeLogs,
         StreamEndpoints streams,
         PodStreams limit,
-        ImageSender images)
+        ImageSender images,
+        Optional<VolumeTransfer> volumes)
         implements RequestHandler {
     private static final PlainTextFailures FAILURES = new PlainTextFailures();
+    private static final String NODE_USER = "system:node:";
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(20);
 
     /** The server lets the clients of such requests pause for hours, as a stopped terminal does. */
@@ -39,10 +44,10 @@ record KubeletHandler(
     @Override
     public void handle(ApiRequest request, Target target) throws IOException, InterruptedException {
         var endpoint = Endpoint.of(request.path());
-        if (endpoint == Endpoint.IMAGES) {
-            images.handle(
+        if (endpoint == Endpoint.IMAGES || endpoint == Endpoint.VOLUMES) {
+            handleTransfer(
+                    endpoint,
                     request,
-                    authenticator.findByCertificate(request),
                     reply -> {
                         status.count(endpoint, request.method(), reply.status());
                         target.send(reply);
@@ -65,6 +70,30 @@ record KubeletHandler(
             target.send(reply);
         } finally {
             release.run();
+        }
+    }
+
+    private void handleTransfer(
+            Endpoint endpoint, ApiRequest request, ImageSender.Responder responder)
+            throws IOException, InterruptedException {
+        Optional<User> caller = authenticator.findByCertificate(request);
+        Optional<String> node =
+                caller.filter(user -> user.in(User.NODES) && user.name().startsWith(NODE_USER))
+                        .map(user -> user.name().substring(NODE_USER.length()));
+        if (node.isEmpty()) {
+            responder.send(
+                    TextReply.of(
+                            caller.isEmpty() ? 401 : 403,
+                            endpoint.segment() + " need a node's client certificate"));
+        } else if (!request.method().equals("GET")) {
+            responder.send(TextReply.of(405, "405: Method Not Allowed"));
+        } else if (endpoint == Endpoint.IMAGES) {
+            images.handle(request, node.get(), responder);
+        } else {
+            responder.send(
+                    volumes.isPresent()
+                            ? volumes.get().send(request, node.get())
+                            : TextReply.pageNotFound());
         }
     }
 
@@ -102,7 +131,7 @@ record KubeletHandler(
             case ATTACH -> streams.attach(request, parameters);
             case PORT_FORWARD -> streams.portForward(request, parameters);
             case NODE_LOGS -> nodeLogs.reply(request, parameters);
-            case IMAGES, OTHER -> TextReply.pageNotFound();
+            case IMAGES, VOLUMES, OTHER -> TextReply.pageNotFound();
         };
     }
 }

@@ -6,6 +6,7 @@ import io.trireme.node.NodeContext;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.kubelet.RunningPods;
 import io.trireme.node.kubelet.image.ImageSender;
+import io.trireme.node.kubelet.volumecopy.VolumeTransfer;
 import io.trireme.serving.ClientCertificates;
 import io.trireme.serving.http.HttpListener;
 import io.trireme.serving.http.HttpServer;
@@ -46,7 +47,8 @@ public final class KubeletServer implements AutoCloseable {
             NodeContext node,
             ContainerRuntime runtime,
             RunningPods pods,
-            KubeletReports reports) {
+            KubeletReports reports,
+            Optional<VolumeTransfer> volumes) {
         var clientCas = config.clientCas();
         var certificates = new ClientCertificates(clientCas);
         var reviews = new ApiReviews(node.client());
@@ -62,7 +64,8 @@ public final class KubeletServer implements AutoCloseable {
                                 Path.of("/var/log"), new SystemJournal(List.of("journalctl"))),
                         new StreamEndpoints(pods, runtime),
                         new PodStreams(),
-                        new ImageSender(node.client(), runtime));
+                        new ImageSender(node.client(), runtime),
+                        volumes);
         var listener =
                 new HttpListener(
                         "kubelet",

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The space and inodes below a directory. It follows no link and enters no other file system. */
-final class DirectoryWalk extends SimpleFileVisitor<Path> {
+public final class DirectoryWalk extends SimpleFileVisitor<Path> {
     private static final long BLOCK_BYTES = 4096;
 
     /** Holes and hard links are looked for only in larger files, which bounds time and memory. */
@@ -29,7 +29,7 @@ final class DirectoryWalk extends SimpleFileVisitor<Path> {
     }
 
     /** Empty if the directory does not exist. */
-    static Optional<FsStats> measure(Path directory, Instant now) throws IOException {
+    public static Optional<FsStats> measure(Path directory, Instant now) throws IOException {
         Optional<FsStats> fileSystem = FileSystems.find(directory, now);
         if (fileSystem.isEmpty()) {
             return fileSystem;

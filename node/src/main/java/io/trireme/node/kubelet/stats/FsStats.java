@@ -15,6 +15,12 @@ public record FsStats(
         long inodesFree,
         long inodes,
         long inodesUsed) {
+    /** The consumer's own share of the file system. */
+    public FsStats withCapacity(long bytes) {
+        long left = Math.clamp(bytes - usedBytes, 0, availableBytes);
+        return new FsStats(time, left, bytes, usedBytes, inodesFree, inodes, inodesUsed);
+    }
+
     /** The same file system with the usage of another consumer. */
     public FsStats withUsage(long bytes, long inodeCount) {
         return new FsStats(

@@ -8,8 +8,9 @@ import java.util.concurrent.FutureTask;
  * File system work that may hang, as it does on a dead NFS server. A system call keeps the carrier
  * of a virtual thread, and a few of those would stop the whole agent.
  */
-final class Blocking {
-    interface Work<T> {
+public final class Blocking {
+    /** Work with a result. */
+    public interface Work<T> {
         T run() throws IOException;
     }
 
@@ -49,7 +50,7 @@ final class Blocking {
     }
 
     /** Runs work that changes nothing on a platform thread. An interrupt abandons it. */
-    static <T> T read(Work<T> work) throws IOException, InterruptedException {
+    public static <T> T read(Work<T> work) throws IOException, InterruptedException {
         var task = new FutureTask<T>(work::run);
         var _ = start(task);
         return await(task);

@@ -98,12 +98,14 @@ final class DeletedVolumes {
     /**
      * Purges the oldest directory if it has expired or the disk is short; returns whether. One that
      * cannot be removed does not hold up the others.
+     *
+     * @param early whether a short disk counts
      */
-    boolean purgeOldest() throws IOException {
+    boolean purgeOldest(boolean early) throws IOException {
         Optional<IOException> failure = Optional.empty();
         for (Entry entry : entries().reversed()) {
             try {
-                if (purgeIfDue(entry)) {
+                if (purgeIfDue(entry, early)) {
                     return true;
                 }
                 break;
@@ -117,11 +119,11 @@ final class DeletedVolumes {
         return false;
     }
 
-    private boolean purgeIfDue(Entry entry) throws IOException {
+    private boolean purgeIfDue(Entry entry, boolean early) throws IOException {
         boolean expired =
                 entry.deleted().equals(PURGING)
                         || !entry.deleted().plus(retention).isAfter(clock.instant());
-        if (!expired && !isDiskShort()) {
+        if (!expired && !(early && isDiskShort())) {
             return false;
         }
         FileName purging = new Entry(PURGING, entry.volume()).name();

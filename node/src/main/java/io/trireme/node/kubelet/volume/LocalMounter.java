@@ -2,7 +2,10 @@ package io.trireme.node.kubelet.volume;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.trireme.api.volume.LocalVolumeProtocol;
+import io.trireme.client.json.ObjectCodec;
+import io.trireme.node.kubelet.stats.DirectoryWalk;
 import io.trireme.node.kubelet.stats.FileSystems;
 import io.trireme.node.kubelet.stats.FsStats;
 import io.trireme.node.task.Deadline;
@@ -11,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +37,12 @@ record LocalMounter(PodVolume use, BoundClaim bound) implements Mounter {
 
     @Override
     public Path mount() throws IOException, InterruptedException {
+        if (bound.volume()
+                .getMetadata()
+                .getAnnotations()
+                .containsKey(LocalVolumeProtocol.FILLING)) {
+            throw new VolumeException.Filling();
+        }
         Path source = Path.of("/").resolve(bound.volume().getSpec().getLocal().getPath());
         FileStatus.Type type = awaitType(source);
         if (bound.isBlock()) {
@@ -62,12 +72,29 @@ record LocalMounter(PodVolume use, BoundClaim bound) implements Mounter {
         return target;
     }
 
-    /** As in Kubernetes, these are the numbers of the whole file system. */
+    /** As in Kubernetes, a volume that a user has made shows its whole file system. */
     @Override
     public Optional<FsStats> findUsage(Path mounted) throws IOException, InterruptedException {
-        return bound.isBlock()
-                ? Optional.empty()
-                : Blocking.read(() -> FileSystems.find(mounted, use.context().clock().instant()));
+        Instant now = use.context().clock().instant();
+        if (LocalVolumeProtocol.findNode(ObjectCodec.toTree(bound.volume())).isEmpty()) {
+            return bound.isBlock()
+                    ? Optional.empty()
+                    : Blocking.read(() -> FileSystems.find(mounted, now));
+        }
+        // It may have been expanded.
+        long sizeBytes =
+                use.context()
+                        .client()
+                        .resource(PersistentVolume.class)
+                        .findCached("", bound.volumeName())
+                        .orElse(bound.volume())
+                        .getSpec()
+                        .getCapacity()
+                        .get("storage")
+                        .getNumericalAmount()
+                        .longValue();
+        return Blocking.read(() -> DirectoryWalk.measure(mounted, now))
+                .map(usage -> usage.withCapacity(sizeBytes));
     }
 
     /** A new volume can be bound a moment before this node has created its directory. */

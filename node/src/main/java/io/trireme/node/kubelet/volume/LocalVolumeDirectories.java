@@ -21,6 +21,7 @@ import io.trireme.common.loop.Wakeup;
 import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.RestoredVersion;
+import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
 
 import org.slf4j.Logger;
@@ -37,7 +38,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
 
 /**
  * The node's part of the local provisioner: it creates and removes the directories that the Node's
@@ -51,6 +54,9 @@ public final class LocalVolumeDirectories implements AutoCloseable {
 
     /** How often free space is checked while deleted volumes are kept. */
     private static final Duration PURGE_PERIOD = Duration.ofSeconds(5);
+
+    private static final Duration UNMOUNT_WAIT = Duration.ofMinutes(2);
+    private static final String WORK = ".work-";
 
     private final DeletedVolumes deleted;
     private final Path directory;
@@ -146,7 +152,8 @@ public final class LocalVolumeDirectories implements AutoCloseable {
 
     private Duration purge() throws IOException, InterruptedException {
         // A stopping agent need not wait: the next start finishes an abandoned purge.
-        while (Blocking.read(deleted::purgeOldest)) {
+        // A copy gives up by itself on a short disk, and must not cost a deleted volume's data.
+        while (Blocking.read(() -> deleted.purgeOldest(workTasks().isEmpty()))) {
             creator.signal();
         }
         return Blocking.read(deleted::isEmpty) ? RESYNC_PERIOD : PURGE_PERIOD;
@@ -168,11 +175,7 @@ public final class LocalVolumeDirectories implements AutoCloseable {
 
     /** Any user of a container can write; on the node only root can reach the volume. */
     private void create(String volume) throws IOException {
-        if (Files.notExists(directory)) {
-            Files.setAttribute(Durable.createDirectories(directory), "unix:mode", 0700);
-        }
-        try (var root = Descriptor.openTrusted(FileName.of(directory.toString()));
-                var parent = root.openDirectory(FileName.CURRENT)) {
+        try (var parent = openDirectory()) {
             if (parent.findStatus(FileName.entry(volume)).isEmpty()) {
                 // It appears with its final mode, or not at all.
                 FileName unfinished = FileName.entry("." + volume);
@@ -185,11 +188,106 @@ public final class LocalVolumeDirectories implements AutoCloseable {
         }
     }
 
+    private Descriptor openDirectory() throws IOException {
+        if (Files.notExists(directory)) {
+            Files.setAttribute(Durable.createDirectories(directory), "unix:mode", 0700);
+        }
+        try (var root = Descriptor.openTrusted(FileName.of(directory.toString()))) {
+            return root.openDirectory(FileName.CURRENT);
+        }
+    }
+
     private void remove(String volume) throws IOException {
-        if (!LocalMounter.mountPoints(podsDirectory, volume).isEmpty()) {
+        requireUnmounted(volume);
+        deleted.add(volume);
+    }
+
+    private void requireUnmounted(String volume) throws IOException {
+        if (!podUids(volume).isEmpty()) {
             throw new IOException("a pod on the node still has the volume mounted");
         }
-        deleted.add(volume);
+    }
+
+    /** The directory that holds the volumes. */
+    public Path directory() {
+        return directory;
+    }
+
+    /** The volumes that this node has. */
+    public Set<String> names() throws IOException {
+        return entries("").stream()
+                .filter(LocalVolumeProtocol::isVolumeName)
+                .collect(Collectors.toSet());
+    }
+
+    /** The directory of a volume that must exist. */
+    public Path require(String volume) throws IOException {
+        if (!names().contains(volume)) {
+            throw new IOException("the directory " + directory.resolve(volume) + " is missing");
+        }
+        return directory.resolve(volume);
+    }
+
+    /** The pods that have a volume mounted. */
+    public List<String> podUids(String volume) throws IOException {
+        return LocalMounter.mountPoints(podsDirectory, volume).stream()
+                .map(point -> podsDirectory.relativize(point).getName(0).toString())
+                .toList();
+    }
+
+    /** Waits for the teardown of deleted pods. */
+    public void awaitUnmounted(String volume) throws IOException, InterruptedException {
+        var deadline = Deadline.in(UNMOUNT_WAIT);
+        while (!podUids(volume).isEmpty() && !deadline.passed()) {
+            Thread.sleep(50);
+        }
+        requireUnmounted(volume);
+    }
+
+    /** Keeps a volume's directory like that of a deleted one, if it exists. */
+    public void setAside(String volume) throws IOException, InterruptedException {
+        if (names().contains(volume)) {
+            awaitUnmounted(volume);
+            Blocking.run(() -> deleted.add(volume));
+            creator.signal();
+            purger.signal();
+        }
+    }
+
+    /** The tasks that have a work directory. */
+    public Set<String> workTasks() throws IOException {
+        return entries(WORK);
+    }
+
+    /** Returns a task's work directory, which is on the volumes' file system. */
+    public Path createWork(String task) throws IOException {
+        try (var parent = openDirectory()) {
+            parent.ensureDirectory(FileName.entry(WORK + task), 0700).close();
+            parent.sync();
+        }
+        return directory.resolve(WORK + task);
+    }
+
+    /** Removes a task's work directory, if it exists. */
+    public void removeWork(String task) throws IOException {
+        Blocking.run(() -> {
+            try (var parent = openDirectory()) {
+                TreeRemoval.remove(parent, FileName.entry(WORK + task));
+            }
+        });
+    }
+
+    /** The names that begin with a prefix, without it. */
+    private Set<String> entries(String prefix) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return Set.of();
+        }
+        try (var files = Files.list(directory)) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.startsWith(prefix))
+                    .map(name -> name.substring(prefix.length()))
+                    .collect(Collectors.toSet());
+        }
     }
 
     private void report(ObjectMeta stored) throws IOException, InterruptedException {

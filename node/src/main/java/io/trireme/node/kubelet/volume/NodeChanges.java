@@ -5,7 +5,7 @@ import io.trireme.client.informer.EventHandler;
 import io.trireme.common.loop.Wakeup;
 
 /** A handler that wakes a loop whenever the Node appears or changes. */
-record NodeChanges(Wakeup loop) implements EventHandler<Node> {
+public record NodeChanges(Wakeup loop) implements EventHandler<Node> {
     @Override
     public void added(Node node) {
         loop.signal();

@@ -98,6 +98,9 @@ final class StorageVolume {
                 Mounter mounter = resolve();
                 path = Optional.of(mounter.mount());
                 return mounter;
+            } catch (VolumeException.Filling e) {
+                report(e);
+                backoff.reset();
             } catch (IOException | RuntimeException e) {
                 report(e);
             }

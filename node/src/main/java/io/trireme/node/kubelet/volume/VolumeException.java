@@ -14,6 +14,15 @@ public sealed class VolumeException extends RuntimeException {
         super(message, cause);
     }
 
+    /** A local volume is being restored or moved, and its pod should start right afterwards. */
+    static final class Filling extends VolumeException {
+        private static final long serialVersionUID = 1L;
+
+        Filling() {
+            super("the volume is being restored or moved; see `trireme volume list`");
+        }
+    }
+
     /** Storage volumes are still being mounted. They report their own failures as Events. */
     public static final class Pending extends VolumeException {
         private static final long serialVersionUID = 1L;

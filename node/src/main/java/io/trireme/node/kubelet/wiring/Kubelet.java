@@ -13,6 +13,7 @@ import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.KubeletPolicy;
 import io.trireme.node.kubelet.RunningPods;
 import io.trireme.node.kubelet.cgroup.PodCgroups;
+import io.trireme.node.kubelet.cgroup.PodPauses;
 import io.trireme.node.kubelet.image.PeerImages;
 import io.trireme.node.kubelet.runtime.RuntimeMonitor;
 import io.trireme.node.kubelet.stats.NodeStatistics;
@@ -102,6 +103,10 @@ public final class Kubelet implements RunningPods, AutoCloseable {
 
     public NodeStatistics statistics() {
         return statistics;
+    }
+
+    public PodPauses pauses() {
+        return workers.pauses();
     }
 
     public MetricSource probeMetrics() {

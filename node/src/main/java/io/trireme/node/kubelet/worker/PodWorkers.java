@@ -16,6 +16,7 @@ import io.trireme.node.RestoredVersion;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.cgroup.PodCgroups;
+import io.trireme.node.kubelet.cgroup.PodPauses;
 import io.trireme.node.kubelet.config.ContainerConfigs;
 import io.trireme.node.kubelet.device.DeviceManager;
 import io.trireme.node.kubelet.env.ContainerEnvironment;
@@ -216,6 +217,10 @@ public final class PodWorkers implements AutoCloseable {
             }
         }
         return synced;
+    }
+
+    public PodPauses pauses() {
+        return parts.checks().pauses();
     }
 
     public MetricSource probeMetrics() {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.trireme.apiserver.ApiRequest;
-import io.trireme.apiserver.User;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.kubelet.reference.FakeNode;
@@ -66,7 +65,7 @@ final class ImageTransferLimitsTest {
         List<Integer> statuses = new CopyOnWriteArrayList<>();
         var requests = new ArrayList<Future<?>>();
         for (int i = 0; i < 80; i++) {
-            var caller = Optional.of(User.of("system:node:n" + i, User.NODES));
+            String caller = "n" + i;
             requests.add(
                     threads.submit(() -> {
                         sender.handle(
@@ -84,9 +83,7 @@ final class ImageTransferLimitsTest {
             request.get();
         }
         sender.handle(
-                ApiRequest.get("/images/a"),
-                Optional.of(User.of("system:node:n0", User.NODES)),
-                reply -> assertEquals(403, reply.status()));
+                ApiRequest.get("/images/a"), "n0", reply -> assertEquals(403, reply.status()));
     }
 
     @Test

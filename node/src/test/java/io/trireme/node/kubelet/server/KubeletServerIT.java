@@ -170,7 +170,9 @@ final class KubeletServerIT {
                         InstantSource.system(),
                         new SecureRandom(),
                         new MetricRegistry());
-        server = KubeletServer.open(config, node, null, new OnePod(slowPod), machine.reports);
+        server =
+                KubeletServer.open(
+                        config, node, null, new OnePod(slowPod), machine.reports, Optional.empty());
     }
 
     @AfterEach

@@ -299,18 +299,18 @@ final class LocalVolumeScenarios implements AutoCloseable {
         for (String volume : List.of("pvc-3", "pvc-2", "pvc-1")) {
             Files.write(
                     Files.createDirectory(data.resolve(volume)).resolve("f"), new byte[200_000]);
-            assertFalse(deleted.purgeOldest());
+            assertFalse(deleted.purgeOldest(true));
             deleted.add(volume);
             now.updateAndGet(time -> time.plus(Duration.ofHours(1)));
         }
 
-        assertTrue(deleted.purgeOldest());
-        assertFalse(deleted.purgeOldest());
+        assertTrue(deleted.purgeOldest(true));
+        assertFalse(deleted.purgeOldest(true));
         assertEquals(List.of("pvc-1", "pvc-2"), List.copyOf(deleted.expiries().keySet()));
 
         Files.write(data.resolve("other"), new byte[500_000]);
-        assertTrue(deleted.purgeOldest());
-        assertFalse(deleted.purgeOldest());
+        assertTrue(deleted.purgeOldest(true));
+        assertFalse(deleted.purgeOldest(true));
         assertEquals(Map.of("pvc-1", "2030-01-01T05:00:00Z"), deleted.expiries());
     }
 
@@ -321,10 +321,10 @@ final class LocalVolumeScenarios implements AutoCloseable {
         Path next = Files.createDirectory(data.resolve(".deleted-2-pvc-2"));
         var deleted = new DeletedVolumes(data, Duration.ofHours(1), node.context.clock());
 
-        assertTrue(deleted.purgeOldest());
+        assertTrue(deleted.purgeOldest(true));
 
         assertFalse(Files.exists(next));
-        assertThrows(IOException.class, deleted::purgeOldest);
+        assertThrows(IOException.class, () -> deleted.purgeOldest(true));
     }
 
     public void fileInPlaceOfTheDirectoryDoesNotStopTheNodesReport() throws Exception {
@@ -339,7 +339,7 @@ final class LocalVolumeScenarios implements AutoCloseable {
         var deleted = new DeletedVolumes(data, Duration.ofDays(100_000), node.context.clock());
 
         assertThrows(IOException.class, () -> deleted.restore("pvc-1"));
-        assertTrue(deleted.purgeOldest());
+        assertTrue(deleted.purgeOldest(true));
         assertTrue(deleted.isEmpty());
     }
 

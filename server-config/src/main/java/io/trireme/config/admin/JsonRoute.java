@@ -1,4 +1,4 @@
-package io.trireme.operations;
+package io.trireme.config.admin;
 
 import com.fasterxml.jackson.annotation.Nulls;
 
@@ -7,7 +7,6 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.config.ConfigException;
-import io.trireme.config.admin.RejectedException;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
