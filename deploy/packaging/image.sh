@@ -22,7 +22,7 @@ add_trireme() {
   described=$("$tree/bin/trireme" --version)
   { read -r _ version _ && read -r _ commit; } <<<"$described"
   "$tree/runtime/bin/java" -XX:TieredStopAtLevel=1 -cp "$tree/lib/*" io.trireme.deploy.PackageFiles "$tree/share"
-  rm -r "${tree:?}"/{bin,trireme,lib/launch.sh}
+  rm -r "${tree:?}"/{bin,trireme,lib/{launch.sh,restic}}
   find "$tree/share" -mindepth 1 -maxdepth 1 ! -name licenses -exec rm -r {} +
 }
 

@@ -286,6 +286,60 @@ tests:
               runbook_url: https://good/trireme/console/runbooks/status#archive-failing
   - interval: 1m
     input_series:
+      - {series: 'up{job="trireme",instance="good"}', values: 1x100}
+      - {series: 'trireme_volume_problem{job="bad",id="volume-lost"}', values: 1x100}
+      - {series: 'trireme_volume_problem{job="good",id="volume-lost"}', values: 0x100}
+      - {series: 'trireme_volume_problem{job="bad",id="volume-without-copy"}', values: 1x100}
+      - {series: 'trireme_volume_problem{job="good",id="volume-without-copy"}', values: 0x100}
+      - {series: 'trireme_volume_problem{job="bad",id="volume-copy-late"}', values: 1x100}
+      - {series: 'trireme_volume_problem{job="good",id="volume-copy-late"}', values: 0x100}
+      - {series: 'trireme_volume_problem{job="bad",id="volume-copy-damaged"}', values: 1x100}
+      - {series: 'trireme_volume_problem{job="good",id="volume-copy-damaged"}', values: 0x100}
+      - {series: 'trireme_volume_problem{job="bad",id="volume-over-size"}', values: 1x100}
+      - {series: 'trireme_volume_problem{job="good",id="volume-over-size"}', values: 0x100}
+    alert_rule_test:
+      - alertname: TriremeVolumeLost
+        eval_time: 95m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: ticket}
+            exp_annotations:
+              summary: "The node of a local volume is down, or lacks its data. `trireme status` names it."
+              runbook: /opt/trireme/docs/runbooks/status.md#volume-lost
+              runbook_url: https://good/trireme/console/runbooks/status#volume-lost
+      - alertname: TriremeVolumeWithoutCopy
+        eval_time: 95m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: ticket}
+            exp_annotations:
+              summary: "A local volume has no copy. `trireme status` names it."
+              runbook: /opt/trireme/docs/runbooks/status.md#volume-without-copy
+              runbook_url: https://good/trireme/console/runbooks/status#volume-without-copy
+      - alertname: TriremeVolumeCopyLate
+        eval_time: 95m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: ticket}
+            exp_annotations:
+              summary: "The copy of a local volume is late. `trireme status` names it."
+              runbook: /opt/trireme/docs/runbooks/status.md#volume-copy-late
+              runbook_url: https://good/trireme/console/runbooks/status#volume-copy-late
+      - alertname: TriremeVolumeCopyDamaged
+        eval_time: 95m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: ticket}
+            exp_annotations:
+              summary: "The copies of a local volume have failed their check. `trireme status` names it."
+              runbook: /opt/trireme/docs/runbooks/status.md#volume-copy-damaged
+              runbook_url: https://good/trireme/console/runbooks/status#volume-copy-damaged
+      - alertname: TriremeVolumeOverSize
+        eval_time: 95m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: ticket}
+            exp_annotations:
+              summary: "A local volume holds more than its size. `trireme status` names it."
+              runbook: /opt/trireme/docs/runbooks/status.md#volume-over-size
+              runbook_url: https://good/trireme/console/runbooks/status#volume-over-size
+  - interval: 1m
+    input_series:
       - {series: 'up{job="trireme",instance="good"}', values: 1x60}
       - {series: 'apiserver_request_total{code="500"}', values: 0+10x30}
       - {series: 'apiserver_request_total{code="200"}', values: 0+90x30}

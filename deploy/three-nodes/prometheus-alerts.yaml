@@ -154,6 +154,46 @@ groups:
           summary: "Recent changes are not off site. `trireme status` says why."
           runbook: /opt/trireme/docs/runbooks/status.md#off-site-behind
           runbook_url: 'https://{{ range query `topk(1, trireme_server_version or up{job="trireme"})` }}{{ .Labels.instance }}{{ end }}/trireme/console/runbooks/status#off-site-behind'
+      - alert: TriremeVolumeLost
+        expr: max by (job) (trireme_volume_problem{id="volume-lost"}) > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The node of a local volume is down, or lacks its data. `trireme status` names it."
+          runbook: /opt/trireme/docs/runbooks/status.md#volume-lost
+          runbook_url: 'https://{{ range query `topk(1, trireme_server_version or up{job="trireme"})` }}{{ .Labels.instance }}{{ end }}/trireme/console/runbooks/status#volume-lost'
+      - alert: TriremeVolumeWithoutCopy
+        expr: max by (job) (trireme_volume_problem{id="volume-without-copy"}) > 0
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: "A local volume has no copy. `trireme status` names it."
+          runbook: /opt/trireme/docs/runbooks/status.md#volume-without-copy
+          runbook_url: 'https://{{ range query `topk(1, trireme_server_version or up{job="trireme"})` }}{{ .Labels.instance }}{{ end }}/trireme/console/runbooks/status#volume-without-copy'
+      - alert: TriremeVolumeCopyLate
+        expr: max by (job) (trireme_volume_problem{id="volume-copy-late"}) > 0
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: "The copy of a local volume is late. `trireme status` names it."
+          runbook: /opt/trireme/docs/runbooks/status.md#volume-copy-late
+          runbook_url: 'https://{{ range query `topk(1, trireme_server_version or up{job="trireme"})` }}{{ .Labels.instance }}{{ end }}/trireme/console/runbooks/status#volume-copy-late'
+      - alert: TriremeVolumeCopyDamaged
+        expr: max by (job) (trireme_volume_problem{id="volume-copy-damaged"}) > 0
+        for: 90m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The copies of a local volume have failed their check. `trireme status` names it."
+          runbook: /opt/trireme/docs/runbooks/status.md#volume-copy-damaged
+          runbook_url: 'https://{{ range query `topk(1, trireme_server_version or up{job="trireme"})` }}{{ .Labels.instance }}{{ end }}/trireme/console/runbooks/status#volume-copy-damaged'
+      - alert: TriremeVolumeOverSize
+        expr: max by (job) (trireme_volume_problem{id="volume-over-size"}) > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "A local volume holds more than its size. `trireme status` names it."
+          runbook: /opt/trireme/docs/runbooks/status.md#volume-over-size
+          runbook_url: 'https://{{ range query `topk(1, trireme_server_version or up{job="trireme"})` }}{{ .Labels.instance }}{{ end }}/trireme/console/runbooks/status#volume-over-size'
       - alert: TriremeArchiveFailing
         expr: trireme_archive_failing + trireme_archive_rehearsal_failed > 0
         for: 10m

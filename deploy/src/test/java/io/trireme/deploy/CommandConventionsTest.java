@@ -45,7 +45,7 @@ final class CommandConventionsTest {
                     status, console, logs, explain, history, kubeconfig, support-bundle, chaos list,
                     token list, config get, config diff, addon list, upgrade check, operation status,
                     operation watch, store env, store member list, backup list, backup status,
-                    backup verify, certificates status, secrets status, secrets save-recovery-key\
+                    backup verify, volume list, certificates status, secrets status, secrets save-recovery-key\
                     """);
 
     /** It deletes the pods that it creates. */
@@ -64,13 +64,13 @@ final class CommandConventionsTest {
                     """
                     down, leave, recover, upgrade apply, upgrade finish, operation abort,
                     addon remove, addon disable, store member remove, backup purge, secrets rotate,
-                    certificates rotate-ca\
+                    certificates rotate-ca, volume restore\
                     """);
 
     /** Released flags whose format differs from that of their namesakes. Add none. */
     private static final Set<String> RELEASED_EXCEPTIONS =
             names(
-                    "token create --server, pki --server, kubeconfig --server, recover --address, agent --token");
+                    "token create --server, pki --server, kubeconfig --server, recover --address, agent --token, import --to");
 
     /** These are spelled as in Helm. */
     private static final Set<String> HELM_FLAGS = names("addon add -f, addon add --version");

@@ -90,6 +90,7 @@ final class ConfigIT {
         unsets();
         reloadsAndSwitchesAuthorization();
         addsACertificateName();
+        beginsTheOffSiteArchive();
         serverWithoutACopyTakesTheStores();
         startsWithoutAQuorum();
     }
@@ -123,6 +124,22 @@ final class ConfigIT {
                 "without a restart",
                 cluster.run(0, "config", "set", "authorization-config=" + other, "--yes"));
         patiently().until(() -> !deniesEve());
+    }
+
+    private void beginsTheOffSiteArchive() throws Exception {
+        Path site = Files.createDirectory(directory.resolve("off-site"));
+
+        assertContains(
+                "without a restart",
+                cluster.run(0, "config", "set", "archive-url=" + site, "--yes"));
+
+        patiently()
+                .until(() ->
+                        !cluster.get("/trireme/v1/cluster").at("/backup/offSite/last").isNull());
+        assertContains(site.toString(), cluster.text("/trireme/v1/backups"));
+        assertContains(
+                "copy the new keys to the off-site archive",
+                cluster.run(0, "certificates", "rotate-ca", "--dry-run"));
     }
 
     private Path authorizationFile(String server) {

@@ -61,6 +61,7 @@ final class OperationWiring implements Feature {
                         core.store(),
                         core.certificates(),
                         core.reader(),
+                        () -> core.archive().findUrl().isPresent(),
                         core.archive()::sealKeys,
                         core::admin,
                         core.clock());

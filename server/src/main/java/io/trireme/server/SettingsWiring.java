@@ -136,11 +136,7 @@ final class SettingsWiring implements Feature, SettingsTarget {
                         && core.api().join().authentication().canSwitchTo(file.get());
             }
             case ClusterSettings.ARCHIVE_URL ->
-                    core.config().backups().archive().offSite().orElse(null)
-                                    instanceof ArchiveUrl.S3 running
-                            && next.backups().archive().offSite().orElse(null)
-                                    instanceof ArchiveUrl.S3 wanted
-                            && running.isSamePlace(wanted);
+                    next.backups().archive().offSite().filter(core.archive()::canUse).isPresent();
             default -> false;
         };
     }
@@ -161,8 +157,11 @@ final class SettingsWiring implements Feature, SettingsTarget {
                             .join()
                             .authentication()
                             .switchTo(next.authentication().configFile().orElseThrow());
-            case ClusterSettings.ARCHIVE_URL ->
-                    core.archive().useUrl(next.backups().archive().offSite().orElseThrow());
+            case ClusterSettings.ARCHIVE_URL -> {
+                ArchiveUrl url = next.backups().archive().offSite().orElseThrow();
+                core.archive().useUrl(url);
+                core.backups().useOffSite(url);
+            }
             default -> throw new IllegalArgumentException(key + " needs a restart");
         }
     }

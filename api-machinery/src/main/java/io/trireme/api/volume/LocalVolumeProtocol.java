@@ -49,6 +49,9 @@ public final class LocalVolumeProtocol {
      */
     public static final String FILLING = "storage.trireme.io/filling";
 
+    /** On a PersistentVolume: there is neither its data nor a copy, so its claim is Lost. */
+    public static final String LOST = "storage.trireme.io/lost";
+
     /** On a Node: the deleted volumes whose data it keeps, newest first, and until when. */
     public static final String DELETED = "storage.trireme.io/deleted-volumes";
 

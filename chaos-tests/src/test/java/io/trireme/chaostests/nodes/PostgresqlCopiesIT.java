@@ -103,6 +103,7 @@ final class PostgresqlCopiesIT {
                                 "--host=" + namespace.pod(POD).getStatus().getPodIP(),
                                 "--username=postgres"));
         command.addAll(List.of(options));
+        command.add("postgres");
         return nodes.onGateway().start(command.toArray(String[]::new));
     }
 

@@ -246,6 +246,9 @@ final class VolumeCopiesIT {
         String target = otherNode();
         String uid = podUid();
 
+        Result reboot =
+                nodes.cluster().trireme("restart", "--reboot", "--dry-run", "--allow-downtime");
+        System.out.println(reboot.describe());
         volume("move", CLAIM, "--to=" + target).requireSuccess();
 
         awaitNewPodOn(target, uid);
@@ -282,6 +285,8 @@ final class VolumeCopiesIT {
         String survivor = otherNode();
         String lost = claim(CLAIM).path("node").asString();
         String uid = podUid();
+        namespace.kubectl("annotate", "storageclass", "local", "trireme.io/backup-interval=off");
+        volume("restore", CLAIM, "--as=uncopied").requireSuccess();
         nodes.cluster().kill(lost);
         namespace.kubectl("delete", "node", lost);
 
@@ -291,6 +296,12 @@ final class VolumeCopiesIT {
         awaitNewPodOn(survivor, uid);
         assertEquals(description, describe(directory(CLAIM)));
         assertEquals("recent", namespace.exec(POD, "cat", "/data/recent"));
+        await().until(() ->
+                namespace
+                        .kubectl("get", "pvc", "uncopied", "-o=jsonpath={.status.phase}")
+                        .equals("Lost"));
+        namespace.kubectl("delete", "pvc", "uncopied");
+        namespace.kubectl("annotate", "storageclass", "local", "trireme.io/backup-interval-");
     }
 
     @Test

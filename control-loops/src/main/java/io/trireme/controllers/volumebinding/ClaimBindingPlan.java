@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.trireme.api.pod.PodStates;
+import io.trireme.api.volume.LocalVolumeProtocol;
 import io.trireme.controllers.loop.Notice;
 import io.trireme.controllers.volume.Provisioners;
 import io.trireme.controllers.volume.VolumeMatchPlan;
@@ -151,6 +152,9 @@ record ClaimBindingPlan(
         Optional<PersistentVolume> volume = findVolume(claim);
         if (volume.isEmpty()) {
             return lost("Bound claim has lost its PersistentVolume. Data on the volume is lost!");
+        }
+        if (VolumeStates.has(volume.get(), LocalVolumeProtocol.LOST)) {
+            return lost("The node of the claim's volume has lost its data, and there is no copy.");
         }
         boolean others =
                 VolumeStates.claimOf(volume.get())

@@ -26,6 +26,8 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** A server's archive and its threads. Nothing in it delays a write or fails the server. */
@@ -50,7 +52,8 @@ public final class Archive implements AutoCloseable {
 
     private final BackupPurge backupPurge;
     private final Rehearsal rehearsal;
-    private final Optional<Uploader> uploader;
+    private final ArchiveParts parts;
+    private volatile Optional<Uploader> uploader;
 
     /** Known once the follower has looked; the status must not wait for a disk. */
     private volatile boolean writable = true;
@@ -74,7 +77,7 @@ public final class Archive implements AutoCloseable {
                         config.backups().archive().sizeBytesMax());
         this.fulls = new FullBackups(config, store, files, clock, free);
         this.sealer = new Sealer(config, files, clock);
-        var parts =
+        this.parts =
                 new ArchiveParts(
                         config,
                         store,
@@ -95,17 +98,12 @@ public final class Archive implements AutoCloseable {
                         Duration.ofSeconds(10),
                         this::maintain);
         this.rehearsal = new Rehearsal(parts, "rehearsed");
-        this.uploader =
-                config.backups()
-                        .archive()
-                        .offSite()
-                        .map(_ ->
-                                new Uploader(
-                                        parts,
-                                        follower,
-                                        () ->
-                                                ArchiveStatus.firstReason(
-                                                        offReason(), pauseReason())));
+        this.uploader = config.backups().archive().offSite().map(this::newUploader);
+    }
+
+    private Uploader newUploader(ArchiveUrl url) {
+        return new Uploader(
+                parts, url, follower, () -> ArchiveStatus.firstReason(offReason(), pauseReason()));
     }
 
     /**
@@ -142,9 +140,24 @@ public final class Archive implements AutoCloseable {
         return new LocalHistory(files, this::awaitCurrent, encryption::pastKeys);
     }
 
-    /** Takes other credentials for the off-site archive that it has. */
-    public void useUrl(ArchiveUrl samePlace) {
-        uploader.orElseThrow().useUrl(samePlace);
+    /** Whether {@link #useUrl} can take a URL: the first, or one that differs in credentials. */
+    public boolean canUse(ArchiveUrl url) {
+        return findUrl()
+                .map(present ->
+                        present instanceof ArchiveUrl.S3 running
+                                && url instanceof ArchiveUrl.S3 wanted
+                                && running.isSamePlace(wanted))
+                .orElse(config.backups().archive().isOn());
+    }
+
+    /** Begins the uploads, or goes on with other credentials. For one thread. */
+    public void useUrl(ArchiveUrl url) {
+        if (uploader.isPresent()) {
+            uploader.get().useUrl(url);
+        } else {
+            uploader = Optional.of(newUploader(url));
+            uploader.get().start();
+        }
     }
 
     /** The setting {@code archive-url}, with its present credentials. */
@@ -152,12 +165,32 @@ public final class Archive implements AutoCloseable {
         return uploader.map(Uploader::url);
     }
 
-    /** The directory below that URL that this history writes to; empty before its first upload. */
-    public Optional<String> findDirectory() {
+    /** This history's directories below that URL; empty before the first upload of any. */
+    public Optional<Directories> findDirectories() {
         return UploaderClaim.find(store)
-                .filter(claim -> claim.clusterId().equals(config.clusterId()))
-                .map(UploaderClaim::directory);
+                .map(claim -> {
+                    var former = new TreeSet<String>();
+                    claim.origin()
+                            .ifPresent(origin -> former.addAll(origin.predecessors().keySet()));
+                    if (claim.clusterId().equals(config.clusterId())) {
+                        return new Directories(
+                                Optional.of(claim.directory()),
+                                former,
+                                claim.origin().map(Origin::time));
+                    }
+                    former.add(claim.directory());
+                    return new Directories(Optional.empty(), former, Optional.empty());
+                });
     }
+
+    /**
+     * The off-site archives of one history.
+     *
+     * @param own the one that it writes to; empty after a restore, until its first upload
+     * @param former those that it was restored or has forked from
+     * @param began when it parted from those, which another cluster may still write to
+     */
+    public record Directories(Optional<String> own, Set<String> former, Optional<Instant> began) {}
 
     public MetricSource metrics() {
         return new ArchiveMetrics(this);

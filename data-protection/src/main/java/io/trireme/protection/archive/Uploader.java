@@ -85,7 +85,7 @@ final class Uploader implements AutoCloseable {
     /**
      * @param pauseReason why the server's own archive takes no changes; empty if it does
      */
-    Uploader(ArchiveParts parts, Follower follower, Supplier<String> pauseReason) {
+    Uploader(ArchiveParts parts, ArchiveUrl url, Follower follower, Supplier<String> pauseReason) {
         this.parts = parts;
         this.settings = parts.config().backups().archive();
         this.follower = follower;
@@ -93,7 +93,7 @@ final class Uploader implements AutoCloseable {
         this.rehearsal = new Rehearsal(parts, "rehearsed-off-site");
         this.turn = new UploadTurn(parts.store(), this::isAble);
         this.sealRequest = new SealRequest(parts.store());
-        this.url = settings.offSite().orElseThrow();
+        this.url = url;
         this.uploadPause = new Countdown(settings.uploadInterval());
         this.expiry =
                 new Countdown(

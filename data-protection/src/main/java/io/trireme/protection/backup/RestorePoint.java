@@ -356,6 +356,9 @@ public final class RestorePoint {
             RecoveryKey own = recoveryKey.get().own();
             own.write(RecoveryKeys.retiredFile(pkiDir, own.id()));
         }
+        for (RecoveryKey earlier : recoveryKey.map(RestoredKey::earlier).orElse(List.of())) {
+            earlier.write(RecoveryKeys.retiredFile(pkiDir, earlier.id()));
+        }
         files().write(pkiDir);
     }
 

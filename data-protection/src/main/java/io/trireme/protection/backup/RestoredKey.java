@@ -17,8 +17,9 @@ import java.util.Optional;
  * @param next the key with which the restored cluster seals
  * @param retired whether {@code own} may have been replaced. If it stays in use, {@code status}
  *     warns
+ * @param earlier the given keys that had been replaced before; copies of volumes may need them
  */
-record RestoredKey(RecoveryKey own, RecoveryKey next, boolean retired) {
+record RestoredKey(RecoveryKey own, RecoveryKey next, boolean retired, List<RecoveryKey> earlier) {
     /**
      * Keys have no order, so a further key that the operator gives is only a reason to warn.
      *
@@ -33,13 +34,14 @@ record RestoredKey(RecoveryKey own, RecoveryKey next, boolean retired) {
         return new RestoredKey(
                 own,
                 newestId.filter(_ -> replaced).flatMap(given::find).orElse(own),
-                replaced || earlier.contains(own.id()));
+                replaced || earlier.contains(own.id()),
+                given.all().stream().filter(key -> earlier.contains(key.id())).toList());
     }
 
     /** A pki-dir that has replaced the restore point's key keeps its own. */
     RestoredKey in(Path pkiDir) throws IOException {
         return Files.exists(RecoveryKeys.retiredFile(pkiDir, own.id()))
-                ? new RestoredKey(own, RecoveryKeys.findCurrent(pkiDir).orElse(next), true)
+                ? new RestoredKey(own, RecoveryKeys.findCurrent(pkiDir).orElse(next), true, earlier)
                 : this;
     }
 

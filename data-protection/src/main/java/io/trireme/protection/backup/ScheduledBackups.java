@@ -67,6 +67,7 @@ public final class ScheduledBackups implements Feature {
     private volatile boolean failing;
     private volatile boolean apart;
     private volatile boolean archiveApart;
+    private volatile Optional<ArchiveUrl> laterOffSite = Optional.empty();
     private volatile boolean closed;
 
     ScheduledBackups(ServerConfig config, BackupTask task, InstantSource clock) {
@@ -238,13 +239,22 @@ public final class ScheduledBackups implements Feature {
         return file;
     }
 
+    /** Follows a change of {@code archive-url}. */
+    public void useOffSite(ArchiveUrl url) {
+        laterOffSite = Optional.of(url);
+        locateCopies();
+    }
+
+    /** The present {@code archive-url}. */
+    public Optional<ArchiveUrl> findOffSite() {
+        return laterOffSite.or(config.backups().archive()::offSite);
+    }
+
     /** Runs with a backup, since the status must not wait for a file server. */
     private void locateCopies() {
         apart = isApart(config.backups().directory());
         archiveApart =
-                config.backups()
-                        .archive()
-                        .offSite()
+                findOffSite()
                         .filter(url ->
                                 !(url instanceof ArchiveUrl.Directory(Path path)) || isApart(path))
                         .isPresent();

@@ -22,7 +22,10 @@ final class BackupPlan {
 
     private BackupPlan() {}
 
-    static boolean isDue(ClaimStatus claim, Instant now) {
+    /**
+     * @param keyId of the present recovery key, which may soon be the only one that is kept
+     */
+    static boolean isDue(ClaimStatus claim, String keyId, Instant now) {
         if (claim.interval().isEmpty()
                 || claim.data() != ClaimStatus.Data.PRESENT
                 || claim.busy()) {
@@ -42,7 +45,9 @@ final class BackupPlan {
         return claim.copies().reversed().stream()
                 .filter(copy -> !hasPassed(FIRST_DELAY, now, copy.time()))
                 .findFirst()
-                .map(copy -> hasPassed(interval, copy.time(), now))
+                .map(copy ->
+                        hasPassed(interval, copy.time(), now)
+                                || !copy.repository().keyId().equals(keyId))
                 .orElseGet(() -> hasPassed(FIRST_DELAY, claim.created(), now));
     }
 

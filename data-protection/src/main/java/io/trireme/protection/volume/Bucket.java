@@ -3,27 +3,35 @@ package io.trireme.protection.volume;
 import io.trireme.config.ArchiveUrl;
 import io.trireme.config.pki.RecoveryKey;
 import io.trireme.config.pki.RecoveryKeys;
+import io.trireme.config.pki.RetiredKey;
+import io.trireme.protection.archive.Archive;
 import io.trireme.protection.archive.FileTree;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** A server's connection to the place of its off-site archive. Any thread may use it. */
 final class Bucket implements AutoCloseable {
     private final Supplier<Optional<ArchiveUrl>> url;
-    private final Supplier<Optional<String>> directory;
+    private final Supplier<Optional<Archive.Directories>> directories;
     private final Path pkiDir;
 
     /** A URL with other credentials adds an entry, because requests may still use the old one. */
     private final Map<ArchiveUrl, FileTree> opened = new ConcurrentHashMap<>();
 
-    Bucket(Supplier<Optional<ArchiveUrl>> url, Supplier<Optional<String>> directory, Path pkiDir) {
+    Bucket(
+            Supplier<Optional<ArchiveUrl>> url,
+            Supplier<Optional<Archive.Directories>> directories,
+            Path pkiDir) {
         this.url = url;
-        this.directory = directory;
+        this.directories = directories;
         this.pkiDir = pkiDir;
     }
 
@@ -44,16 +52,37 @@ final class Bucket implements AutoCloseable {
 
     /** The directory of this cluster's archive; empty before its first upload. */
     Optional<String> findOwnArchive() {
-        return directory.get();
+        return directories.get().flatMap(Archive.Directories::own);
+    }
+
+    /** The records of this history. Those of a drill or a clone name the same volumes. */
+    CopyRecords.Listing list() throws IOException {
+        Archive.Directories history =
+                directories
+                        .get()
+                        .orElseThrow(
+                                () -> new IOException("the off-site archive has not begun yet"));
+        var archives = Stream.concat(history.former().stream(), history.own().stream()).toList();
+        CopyRecords.Listing all = records().list(archives, "");
+        List<Copy> copies =
+                all.copies().stream()
+                        .filter(copy ->
+                                history.own().equals(Optional.of(copy.repository().archive()))
+                                        || history.began().filter(copy.time()::isAfter).isEmpty())
+                        .toList();
+        return new CopyRecords.Listing(all.repositories(), copies, all.deleted());
     }
 
     CopyRecords records() throws IOException {
         return new CopyRecords(files());
     }
 
-    /** The present recovery key, and then the retired ones. */
+    /** The present recovery key, and the retired ones that are intact. */
     RecoveryKeys keys() throws IOException {
-        return RecoveryKeys.ofServer(pkiDir);
+        var keys = new ArrayList<>(List.of(presentKey()));
+        RetiredKey.readAll(pkiDir)
+                .forEach(key -> keys.add(RecoveryKey.parse(key.text(), "a retired key")));
+        return new RecoveryKeys(keys);
     }
 
     RecoveryKey presentKey() throws IOException {

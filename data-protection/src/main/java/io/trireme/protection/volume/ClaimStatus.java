@@ -8,6 +8,7 @@ import java.util.Optional;
 /**
  * A claim with a local volume, as {@code trireme volume list} shows it.
  *
+ * @param alsoOn the other nodes that may have newer data than any copy, unless its own has the data
  * @param usedBytes as the node has last reported them
  * @param interval between two backups; empty if there are none
  * @param invalidInterval the annotation's value, if it is none that is understood
@@ -21,6 +22,7 @@ public record ClaimStatus(
         Instant created,
         String node,
         Data data,
+        List<String> alsoOn,
         long sizeBytes,
         Optional<Long> usedBytes,
         Optional<Duration> interval,

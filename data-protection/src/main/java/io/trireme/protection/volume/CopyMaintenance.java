@@ -7,6 +7,7 @@ import io.trireme.api.volume.LocalVolumeProtocol;
 import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.config.ConfigException;
 import io.trireme.config.loop.FeatureLoops;
+import io.trireme.node.kubelet.volumecopy.Restic;
 import io.trireme.protection.volume.VolumeTask.Kind;
 import io.trireme.protection.volume.VolumeTask.Phase;
 
@@ -14,11 +15,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,7 +41,7 @@ final class CopyMaintenance implements AutoCloseable {
             FeatureLoops.of(
                     "volume-maintenance",
                     "cannot maintain the volumes' copies",
-                    Duration.ofSeconds(30),
+                    Duration.ofSeconds(5),
                     this::run);
 
     private volatile Optional<List<Copy>> listed = Optional.empty();
@@ -50,9 +49,6 @@ final class CopyMaintenance implements AutoCloseable {
 
     /** The copies that tasks have made, until a listing has them. */
     private final Set<Copy> made = ConcurrentHashMap.newKeySet();
-
-    /** By repository, the day of its last check in this term. */
-    private final Map<Repository, Long> checked = new HashMap<>();
 
     CopyMaintenance(TaskSteps steps, Duration retention) {
         this.steps = steps;
@@ -88,7 +84,7 @@ final class CopyMaintenance implements AutoCloseable {
         List<Copy> known = List.copyOf(made);
         CopyRecords.Listing listing;
         try {
-            listing = bucket.records().list();
+            listing = bucket.list();
         } catch (IOException | ConfigException e) {
             listingFailure = Optional.of(BackgroundLoop.reason(e));
             throw e;
@@ -99,10 +95,10 @@ final class CopyMaintenance implements AutoCloseable {
         Optional<String> own = bucket.findOwnArchive();
         Set<Repository> repositories =
                 Sets.filter(listing.repositories(), one -> own.equals(Optional.of(one.archive())));
-        state.damage().stream()
-                .map(VolumeState.Damage::repository)
+        state.checks().stream()
+                .map(VolumeState.Check::repository)
                 .filter(repository -> !repositories.contains(repository))
-                .forEach(state::removeDamage);
+                .forEach(state::removeCheck);
         for (Repository repository : repositories) {
             maintain(repository);
         }
@@ -184,19 +180,19 @@ final class CopyMaintenance implements AutoCloseable {
     private void checkIfDue(Repository repository, List<Copy> copies, Instant now)
             throws InterruptedException {
         long day = now.getEpochSecond() / Duration.ofDays(1).toSeconds();
-        boolean damaged =
-                state.damage().stream().anyMatch(damage -> damage.repository().equals(repository));
-        if (!damaged && Objects.equals(checked.get(repository), day)) {
+        if (state.findCheck(repository)
+                .equals(Optional.of(new VolumeState.Check(repository, day, "")))) {
             return;
         }
-        checked.put(repository, day);
         try {
             LocalRestic restic = bucket.restic();
             restic.prune(repository);
             restic.check(repository, copies, (day % CHECK_DAYS + 1) + "/" + CHECK_DAYS);
-            state.removeDamage(repository);
+            state.setCheck(new VolumeState.Check(repository, day, ""));
+        } catch (Restic.LockedException _) {
+            // A backup has begun meanwhile, or was killed. The next hour tries again.
         } catch (IOException | ConfigException e) {
-            state.addDamage(new VolumeState.Damage(repository, BackgroundLoop.reason(e)));
+            state.setCheck(new VolumeState.Check(repository, day, BackgroundLoop.reason(e)));
         }
     }
 

@@ -73,7 +73,7 @@ public record CopyRecords(FileTree files) {
         return list(List.of(archive), volume + "/");
     }
 
-    private Listing list(List<String> archives, String below) throws IOException {
+    Listing list(List<String> archives, String below) throws IOException {
         var repositories = new LinkedHashSet<Repository>();
         var copies = new ArrayList<Copy>();
         var deleted = new HashMap<Repository, Instant>();

@@ -120,6 +120,7 @@ record Inventory(ObjectReader objects, VolumeState state) {
                 Instant.parse(volume.at("/metadata/creationTimestamp").asString()),
                 node,
                 data,
+                data == Data.PRESENT ? List.of() : otherHolders(name, node, usage, copies),
                 Quantities.find(volume.at("/spec/capacity/storage")).orElseThrow().value(),
                 used,
                 Optional.of(valid ? GoDuration.parse(interval) : INTERVAL_DEFAULT)
@@ -127,6 +128,17 @@ record Inventory(ObjectReader objects, VolumeState state) {
                 Optional.of(interval).filter(_ -> !off && !valid),
                 copies,
                 task);
+    }
+
+    /** A node that has not made the newest copy has an outdated directory. */
+    private List<String> otherHolders(
+            String volume, String node, Map<String, Map<String, Long>> usage, List<Copy> copies) {
+        return usage.keySet().stream()
+                .filter(other -> !other.equals(node) && usage.get(other).containsKey(volume))
+                .filter(other ->
+                        copies.isEmpty()
+                                || copies.getLast().repository().holder().equals(holderOf(other)))
+                .toList();
     }
 
     /** A claim that a pod owns goes with that pod, so by default it has no copies. */
@@ -161,6 +173,24 @@ record Inventory(ObjectReader objects, VolumeState state) {
                                 one.path("type").asString("").equals("Ready")
                                         && one.path("status").asString("").equals("True"));
         return ready ? Optional.empty() : Optional.of(Data.NODE_NOT_READY);
+    }
+
+    boolean isMarkedLost(String volume) {
+        return objects.find(VOLUMES, "", volume)
+                .filter(found -> found.at("/metadata/annotations").has(LocalVolumeProtocol.LOST))
+                .isPresent();
+    }
+
+    /** Whether a node has reported a volume to this cluster. */
+    boolean has(String node, String volume) {
+        return state.usage().getOrDefault(node, Map.of()).containsKey(volume);
+    }
+
+    /** A swap in place may have happened, so only the loss of its node allows giving up on it. */
+    boolean isCancelable(VolumeTask task) {
+        boolean swapping =
+                task.phase() == VolumeTask.Phase.SWAP && task.target().equals(task.node());
+        return !task.committed() && !(swapping && findAbsence(task.node()).isEmpty());
     }
 
     /** The nodes that are ready, and whose agents take this cluster's tasks. */

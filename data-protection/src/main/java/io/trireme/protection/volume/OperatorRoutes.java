@@ -53,7 +53,7 @@ record OperatorRoutes(
     }
 
     private Map<String, List<Copy>> copies() throws IOException {
-        return CopyRecords.byVolume(bucket.records().list().copies().stream());
+        return CopyRecords.byVolume(bucket.list().copies().stream());
     }
 
     private VolumeRequest.Plan plan(VolumeRequest request)
@@ -81,7 +81,12 @@ record OperatorRoutes(
         VolumeState state = inventory.state();
         for (VolumeTask task : plan.tasks()) {
             if (request.verb() == Verb.CANCEL) {
-                state.update(task.id(), now -> now.failed("it was canceled", clock.instant()));
+                state.update(
+                        task.id(),
+                        now ->
+                                inventory.isCancelable(now)
+                                        ? now.failed("it was canceled", clock.instant())
+                                        : now);
             } else if (state.findTask(task.id()).isEmpty()) {
                 begin(task);
             }

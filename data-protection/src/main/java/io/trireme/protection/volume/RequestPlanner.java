@@ -109,7 +109,7 @@ final class RequestPlanner {
     private void cancel(ClaimStatus claim) {
         VolumeTask task =
                 claim.task()
-                        .filter(one -> one.active() && !one.committed())
+                        .filter(one -> one.active() && inventory.isCancelable(one))
                         .orElseThrow(() ->
                                 new RejectedException(
                                         claim.key() + " has no task that can be canceled"));
@@ -147,12 +147,24 @@ final class RequestPlanner {
             effects.add(claim.key() + " is on " + claim.node() + " already.");
             return;
         }
+        if (claim.alsoOn().contains(request.target()) && claim.data() != Data.NODE_NOT_READY) {
+            effects.add(
+                    "%s uses the data that %s has from an earlier time."
+                            .formatted(claim.key(), request.target()));
+            explainStop(claim);
+            add(
+                    Kind.ADOPT,
+                    claim.node(),
+                    requireTarget(claim, request.target()),
+                    List.of(claim.part()));
+            return;
+        }
         requireData(claim);
         String target = requireTarget(claim, request.target());
         effects.add(
                 "%s moves from %s to %s, with all of its data."
                         .formatted(claim.key(), claim.node(), target));
-        explainStop(claim, target);
+        explainStop(claim);
         add(Kind.MOVE, claim.node(), target, List.of(claim.part()));
     }
 
@@ -162,10 +174,16 @@ final class RequestPlanner {
         }
         Copy copy = chooseCopy(claim);
         String target = requireTarget(claim, targetOr(claim.node()));
+        List<ClaimStatus> siblings = siblings(claim);
+        if (!siblings.isEmpty()) {
+            throw new RejectedException(
+                    "a pod uses %s together with %s, and must not start on data of two instants. Scale its workload to zero, and restore each claim with --to-time %s"
+                            .formatted(claim.key(), siblings.getFirst().key(), copy.time()));
+        }
         effects.add(
                 "%s returns to %s on %s. It loses all later changes."
                         .formatted(claim.key(), describe(copy), target));
-        explainStop(claim, target);
+        explainStop(claim);
         add(Kind.RESTORE, claim.node(), target, List.of(claim.part().with(copy)));
     }
 
@@ -195,6 +213,11 @@ final class RequestPlanner {
             throw new RejectedException(
                     "%s is not lost: %s is ready, and has its data. To go back to a copy, leave out --lost"
                             .formatted(claim.key(), claim.node()));
+        }
+        if (!claim.alsoOn().isEmpty() && request.target().isEmpty()) {
+            throw new RejectedException(
+                    "%1$s has data of %2$s, which may be newer than any copy. To use it, run `trireme volume move %3$s --to %1$s`; to restore a copy all the same, name a node with --to"
+                            .formatted(claim.alsoOn().getFirst(), claim.key(), claim.arguments()));
         }
         Copy copy = chooseCopy(claim);
         String target = request.target().isEmpty() ? "" : requireTarget(claim, request.target());
@@ -284,7 +307,13 @@ final class RequestPlanner {
                                 .orElse("old"));
     }
 
-    private void explainStop(ClaimStatus claim, String target) {
+    private List<ClaimStatus> siblings(ClaimStatus claim) {
+        return BackupPlan.group(claim, claims, inventory.users(claim.namespace())).stream()
+                .filter(other -> !other.equals(claim))
+                .toList();
+    }
+
+    private void explainStop(ClaimStatus claim) {
         for (ClaimUser user : inventory.users(claim.namespace())) {
             if (!user.claims().contains(claim.claim())) {
                 continue;
@@ -297,15 +326,10 @@ final class RequestPlanner {
                     "The pod %s is deleted, and its successor waits for the data."
                             .formatted(user.name()));
         }
-        for (ClaimStatus other :
-                BackupPlan.group(claim, claims, inventory.users(claim.namespace()))) {
-            if (!other.equals(claim)) {
-                effects.add(
-                        "Its pods also use %s, which needs the same command%s."
-                                .formatted(
-                                        other.key(),
-                                        target.equals(claim.node()) ? "" : " before they can run"));
-            }
+        for (ClaimStatus other : siblings(claim)) {
+            effects.add(
+                    "Its pods also use %s, and run again only once that has moved too."
+                            .formatted(other.key()));
         }
         if (claim.data() == Data.PRESENT) {
             effects.add(

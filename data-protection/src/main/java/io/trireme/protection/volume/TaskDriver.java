@@ -47,7 +47,7 @@ final class TaskDriver implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(200);
 
     /** At most so many nodes upload at once, and each of them for one task. */
-    private static final int BACKUPS_MAX = 6;
+    static final int BACKUPS_MAX = 6;
 
     private final TaskSteps steps;
     private final VolumeState state;

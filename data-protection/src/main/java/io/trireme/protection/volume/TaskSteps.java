@@ -116,13 +116,16 @@ record TaskSteps(Inventory inventory, VolumeObjects objects, Bucket bucket, Inst
             return task;
         } else if (!objects.place(read, nodes, true)) {
             return task.failed("the volume was deleted", clock.instant());
-        } else if (task.kind() == Kind.REPLACE && task.target().equals(task.node())) {
-            // Either the data has survived, or no pod can be using it.
+        }
+        boolean inPlace = task.kind() == Kind.REPLACE && task.target().equals(task.node());
+        if (inPlace && inventory.has(task.node(), task.part().volume())) {
+            // The data has survived, and its pods keep running.
             return next(task);
         }
         List<ClaimUser> pods =
                 objects.users(task.part()).stream()
-                        .filter(pod -> pod.node().equals(task.node()))
+                        .filter(pod ->
+                                pod.node().equals(task.node()) && (pod.controlled() || !inPlace))
                         .toList();
         if (task.kind() != Kind.REPLACE && !pods.stream().allMatch(ClaimUser::controlled)) {
             return task.failed("a pod without a controller uses the volume", clock.instant());
@@ -136,6 +139,9 @@ record TaskSteps(Inventory inventory, VolumeObjects objects, Bucket bucket, Inst
         List<String> nodes = candidates(task);
         if (nodes.isEmpty()) {
             return task;
+        }
+        if (nodes.contains(task.node()) && inventory.has(task.node(), task.part().volume())) {
+            return next(task.withTarget(task.node()));
         }
         var _ = objects.deletePods(read, pod -> pod.controlled() && !nodes.contains(pod.node()));
         Optional<String> chosen =
@@ -160,7 +166,11 @@ record TaskSteps(Inventory inventory, VolumeObjects objects, Bucket bucket, Inst
         Stream<String> needed =
                 switch (task.phase()) {
                     case PREPARE, BACK_UP, SET_ASIDE -> Stream.of(task.node());
-                    case STOP -> Stream.of(task.node()).filter(_ -> task.kind() != Kind.REPLACE);
+                    case STOP ->
+                            Stream.of(task.node())
+                                    .filter(_ ->
+                                            task.kind() == Kind.RESTORE
+                                                    || task.kind() == Kind.MOVE);
                     case RECEIVE -> Stream.of(task.node(), task.target());
                     case DOWNLOAD -> Stream.of(task.target());
                     // A swap in place cannot be undone, and may have happened.

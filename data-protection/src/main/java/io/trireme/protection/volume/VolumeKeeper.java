@@ -10,10 +10,11 @@ import io.trireme.store.KeyRange;
 import io.trireme.store.Revision;
 import io.trireme.store.Watch;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +30,12 @@ import java.util.stream.Collectors;
  */
 final class VolumeKeeper implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofSeconds(10);
+    private static final Duration PERIOD_MIN = Duration.ofSeconds(1);
     private static final Duration FINISHED_RETENTION = Duration.ofMinutes(10);
 
     private final Inventory inventory;
     private final VolumeState state;
+    private final VolumeObjects objects;
     private final Bucket bucket;
     private final InstantSource clock;
     private final EventRecorder events;
@@ -46,10 +49,11 @@ final class VolumeKeeper implements AutoCloseable {
     VolumeKeeper(TaskSteps steps, EventRecorder events, CopyMaintenance maintenance) {
         this.inventory = steps.inventory();
         this.state = inventory.state();
+        this.objects = steps.objects();
         this.bucket = steps.bucket();
         this.clock = steps.clock();
         this.events = events;
-        this.driver = new TaskDriver(steps, steps.objects().client());
+        this.driver = new TaskDriver(steps, objects.client());
         this.maintenance = maintenance;
         this.changes =
                 state.store()
@@ -59,13 +63,13 @@ final class VolumeKeeper implements AutoCloseable {
     }
 
     /** Returns when this server no longer leads, or the store has ended the watch. */
-    void runWhile(BooleanSupplier leading) throws InterruptedException {
+    void runWhile(BooleanSupplier leading) throws IOException, InterruptedException {
         do {
             step();
         } while (awaitWork() && leading.getAsBoolean());
     }
 
-    private void step() throws InterruptedException {
+    private void step() throws IOException, InterruptedException {
         List<Stored<VolumeTask>> stored = state.storedTasks();
         driver.advance(stored);
         List<VolumeTask> tasks = stored.stream().map(Stored::value).toList();
@@ -74,10 +78,12 @@ final class VolumeKeeper implements AutoCloseable {
                         .filter(task -> !task.active())
                         .map(VolumeTask::id)
                         .collect(Collectors.toSet());
-        if (survey.passed() || !finished.containsAll(ended)) {
+        if (survey.passed()) {
             survey(tasks);
             finished = ended;
             survey = Deadline.in(PERIOD);
+        } else if (!finished.containsAll(ended) && survey.left().compareTo(PERIOD_MIN) > 0) {
+            survey = Deadline.in(PERIOD_MIN);
         }
     }
 
@@ -92,17 +98,26 @@ final class VolumeKeeper implements AutoCloseable {
         return true;
     }
 
-    private void survey(List<VolumeTask> tasks) {
+    private void survey(List<VolumeTask> tasks) throws IOException, InterruptedException {
         Instant now = clock.instant();
         Optional<Map<String, List<Copy>>> copies = maintenance.findCopies(tasks);
         List<ClaimStatus> claims = inventory.claims(copies.orElse(Map.of()), tasks);
         Optional<String> failure = maintenance.findListingFailure();
         if (!bucket.isSet() || copies.isPresent() || failure.isPresent()) {
             state.setProblems(
-                    VolumeProblems.find(claims, state.damage(), bucket.isSet(), failure, now));
+                    VolumeProblems.find(
+                            claims, state.failedChecks(), bucket.isSet(), failure, now));
         }
         if (copies.isPresent() && bucket.findOwnArchive().isPresent()) {
             beginBackups(claims, now);
+        }
+        for (ClaimStatus claim : claims) {
+            boolean lost =
+                    (copies.isPresent() || !bucket.isSet())
+                            && VolumeProblems.isBeyondRepair(claim, now);
+            if (lost != inventory.isMarkedLost(claim.volume())) {
+                objects.markLost(claim.volume(), lost);
+            }
         }
         warn(claims);
         Set<VolumeTask> shown =
@@ -120,18 +135,27 @@ final class VolumeKeeper implements AutoCloseable {
         }
     }
 
-    private void beginBackups(List<ClaimStatus> claims, Instant now) {
-        var begun = new HashSet<ClaimStatus>();
-        var users = new HashMap<String, List<ClaimUser>>();
-        for (ClaimStatus claim : claims) {
-            if (BackupPlan.isDue(claim, now) && !begun.contains(claim)) {
-                List<ClaimStatus> group =
-                        BackupPlan.group(
-                                claim,
-                                claims,
-                                users.computeIfAbsent(claim.namespace(), inventory::users));
-                begun.addAll(group);
-                var parts = group.stream().map(ClaimStatus::part).toList();
+    /** Begins no more than can run, the claims with the oldest copies first. */
+    private void beginBackups(List<ClaimStatus> claims, Instant now) throws IOException {
+        String keyId = bucket.presentKey().id();
+        Set<String> uploading =
+                claims.stream()
+                        .filter(claim -> claim.busy() && !claim.filling())
+                        .map(ClaimStatus::node)
+                        .collect(Collectors.toCollection(HashSet::new));
+        List<ClaimStatus> due =
+                claims.stream()
+                        .filter(claim -> BackupPlan.isDue(claim, keyId, now))
+                        .sorted(
+                                Comparator.comparing(claim ->
+                                        claim.findNewest().map(Copy::time).orElse(Instant.MIN)))
+                        .toList();
+        for (ClaimStatus claim : due) {
+            if (uploading.size() < TaskDriver.BACKUPS_MAX && uploading.add(claim.node())) {
+                List<VolumeTask.Part> parts =
+                        BackupPlan.group(claim, claims, inventory.users(claim.namespace())).stream()
+                                .map(ClaimStatus::part)
+                                .toList();
                 var _ =
                         state.begin(
                                 VolumeTask.begin(

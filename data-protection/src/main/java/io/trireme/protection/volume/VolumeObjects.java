@@ -15,11 +15,15 @@ import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.DeleteOptions;
 import io.trireme.client.ListOptions;
+import io.trireme.client.ObjectKey;
+import io.trireme.client.PatchType;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.config.admin.RejectedException;
 import io.trireme.protection.volume.VolumeState.Stored;
 import io.trireme.protection.volume.VolumeTask.Part;
 import io.trireme.store.StoreException;
+
+import tools.jackson.databind.node.JsonNodeFactory;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -52,6 +56,7 @@ record VolumeObjects(ApiClient client, VolumeState state) {
     private static void place(PersistentVolume volume, List<String> nodes, Optional<String> task) {
         var annotations = volume.getMetadata().getAnnotations();
         annotations.remove(LocalVolumeProtocol.FILLING);
+        annotations.remove(LocalVolumeProtocol.LOST);
         task.ifPresent(id -> annotations.put(LocalVolumeProtocol.FILLING, id));
         var term =
                 new NodeSelectorTerm(
@@ -66,6 +71,15 @@ record VolumeObjects(ApiClient client, VolumeState state) {
         if (!state.findTask(read.value().id()).equals(Optional.of(read))) {
             throw new StoreException.Unavailable("the volume's task has changed");
         }
+    }
+
+    void markLost(String volume, boolean lost) throws InterruptedException {
+        var patch = JsonNodeFactory.instance.objectNode();
+        patch.withObject("/metadata/annotations")
+                .put(LocalVolumeProtocol.LOST, lost ? "true" : null);
+        var _ =
+                client.resource(PersistentVolume.class)
+                        .patch(ObjectKey.clusterScoped(volume), PatchType.MERGE, patch);
     }
 
     /** As a quorum has them. */
@@ -87,7 +101,10 @@ record VolumeObjects(ApiClient client, VolumeState state) {
         for (ClaimUser pod : pods) {
             requireCurrent(read);
             var options = DeleteOptions.onlyUid(pod.uid());
-            boolean lost = task.kind() == VolumeTask.Kind.REPLACE && pod.node().equals(task.node());
+            boolean lost =
+                    task.kind() == VolumeTask.Kind.REPLACE
+                            && pod.node().equals(task.node())
+                            && !task.target().equals(task.node());
             client.resource(Pod.class)
                     .delete(
                             task.part().namespace(),

@@ -37,7 +37,7 @@ final class VolumeProblems {
      */
     static List<Problem> find(
             List<ClaimStatus> claims,
-            List<VolumeState.Damage> damage,
+            List<VolumeState.Check> damage,
             boolean hasBucket,
             Optional<String> listingFailure,
             Instant now) {
@@ -57,7 +57,7 @@ final class VolumeProblems {
                                             .formatted(
                                                     claim.key(),
                                                     one.repository().path(),
-                                                    one.reason()),
+                                                    one.failure()),
                                     ""))
                     .forEach(problems::add);
         }
@@ -78,6 +78,14 @@ final class VolumeProblems {
         return problems;
     }
 
+    /** Whether there is neither the data nor a copy, as far as the cluster knows. */
+    static boolean isBeyondRepair(ClaimStatus claim, Instant now) {
+        return claim.copies().isEmpty()
+                && claim.alsoOn().isEmpty()
+                && claim.data() != ClaimStatus.Data.NODE_NOT_READY
+                && findLost(claim, true, now).isPresent();
+    }
+
     private static Optional<Problem> findLost(ClaimStatus claim, boolean listed, Instant now) {
         Instant changed =
                 claim.task()
@@ -93,6 +101,15 @@ final class VolumeProblems {
                 };
         if (cause.isEmpty() || claim.filling()) {
             return Optional.empty();
+        }
+        if (!claim.alsoOn().isEmpty() && claim.data() != ClaimStatus.Data.NODE_NOT_READY) {
+            String other = claim.alsoOn().getFirst();
+            return Optional.of(
+                    Problem.warning(
+                            "volume-lost",
+                            "claim %s is on node %s, which %s. Node %s has data of it, which may be newer than any copy"
+                                    .formatted(claim.key(), claim.node(), cause, other),
+                            "trireme volume move " + claim.arguments() + " --to " + other));
         }
         Optional<Copy> copy = claim.findNewest();
         return Optional.of(

@@ -17,6 +17,7 @@ import io.trireme.protection.archive.Archive;
 import io.trireme.store.Store;
 import io.trireme.store.StoreStatus;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -57,7 +58,7 @@ public final class VolumeProtection implements Feature {
         this.bucket =
                 new Bucket(
                         parts.archive()::findUrl,
-                        parts.archive()::findDirectory,
+                        parts.archive()::findDirectories,
                         parts.config().pkiDir());
         this.nodeRoutes = new NodeRoutes(inventory, bucket, parts.clock());
         this.operatorRoutes = new OperatorRoutes(inventory, bucket, parts.admin(), parts.clock());
@@ -98,8 +99,9 @@ public final class VolumeProtection implements Feature {
                         .start());
     }
 
-    private Duration lead() throws InterruptedException {
+    private Duration lead() throws IOException, InterruptedException {
         if (isLeader() && state.isOn()) {
+            boolean hadBucket = bucket.isSet();
             ApiClient client = parts.admin().get();
             var steps =
                     new TaskSteps(
@@ -118,7 +120,7 @@ public final class VolumeProtection implements Feature {
                     maintenance;
                     var keeper = new VolumeKeeper(steps, events, maintenance)) {
                 maintenance.start();
-                keeper.runWhile(this::isLeader);
+                keeper.runWhile(() -> isLeader() && bucket.isSet() == hadBucket);
             }
         }
         return LEADER_POLL;

@@ -37,7 +37,7 @@ record VolumeState(Store store, String clusterId) {
     static final String TASKS = "/trireme/volumes/tasks/";
 
     private static final String NODES = "/trireme/volumes/nodes/";
-    private static final String DAMAGE = "/trireme/volumes/damage/";
+    private static final String CHECKS = "/trireme/volumes/checks/";
     private static final String PROBLEMS = "/trireme/volumes/problems";
 
     /** Each new task writes this key, so two that conflict cannot both begin. */
@@ -48,8 +48,13 @@ record VolumeState(Store store, String clusterId) {
     /** A node's volumes. A report from before a restore says nothing about the node. */
     record NodeReport(String clusterId, Map<String, Long> usedBytes) {}
 
-    /** The failure of a repository's last check. */
-    record Damage(Repository repository, String reason) {}
+    /**
+     * A repository's last check.
+     *
+     * @param day since the epoch
+     * @param failure empty if it passed
+     */
+    record Check(Repository repository, long day, String failure) {}
 
     record Problems(List<Problem> items) {}
 
@@ -148,18 +153,29 @@ record VolumeState(Store store, String clusterId) {
                 .forEach(node -> delete(NODES + node));
     }
 
-    List<Damage> damage() {
-        return read(DAMAGE, Damage.class, Consistency.SERIALIZABLE).values().stream()
+    List<Check> checks() {
+        return read(CHECKS, Check.class, Consistency.SERIALIZABLE).values().stream()
                 .map(Stored::value)
                 .toList();
     }
 
-    void addDamage(Damage damage) {
-        putIfChanged(DAMAGE + damage.repository().path(), damage);
+    List<Check> failedChecks() {
+        return checks().stream().filter(check -> !check.failure().isEmpty()).toList();
     }
 
-    void removeDamage(Repository repository) {
-        delete(DAMAGE + repository.path());
+    Optional<Check> findCheck(Repository repository) {
+        return Optional.ofNullable(
+                        read(CHECKS + repository.path(), Check.class, Consistency.SERIALIZABLE)
+                                .get(""))
+                .map(Stored::value);
+    }
+
+    void setCheck(Check check) {
+        putIfChanged(CHECKS + check.repository().path(), check);
+    }
+
+    void removeCheck(Repository repository) {
+        delete(CHECKS + repository.path());
     }
 
     /** As the Raft leader has last found them. It needs no quorum. */

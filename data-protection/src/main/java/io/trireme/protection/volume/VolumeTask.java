@@ -48,6 +48,8 @@ public record VolumeTask(
                 Phase.DOWNLOAD,
                 Phase.SWAP,
                 Phase.START),
+        /** Uses the data that another node has, as after a restore to before a move. */
+        ADOPT(Phase.BLOCK, Phase.STOP, Phase.START),
         MOVE(Phase.BLOCK, Phase.STOP, Phase.RECEIVE, Phase.SWAP, Phase.START, Phase.SET_ASIDE);
 
         @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.

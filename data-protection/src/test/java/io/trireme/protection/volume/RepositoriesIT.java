@@ -223,7 +223,7 @@ final class RepositoriesIT {
         assertEquals(
                 Set.of(third.snapshot(), fourth.snapshot()),
                 files(fourth.repository(), "snapshots/"));
-        assertEquals(List.of(), cluster.state.damage());
+        assertEquals(List.of(), cluster.state.failedChecks());
     }
 
     @Test
@@ -252,6 +252,6 @@ final class RepositoriesIT {
 
         assertEquals(
                 List.of(repository),
-                cluster.state.damage().stream().map(VolumeState.Damage::repository).toList());
+                cluster.state.failedChecks().stream().map(VolumeState.Check::repository).toList());
     }
 }

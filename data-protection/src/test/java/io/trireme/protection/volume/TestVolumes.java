@@ -16,6 +16,7 @@ import io.trireme.client.ApiStream;
 import io.trireme.client.ApiTransport;
 import io.trireme.config.ArchiveUrl;
 import io.trireme.config.pki.RecoveryKey;
+import io.trireme.protection.archive.Archive;
 import io.trireme.store.memory.InMemoryStore;
 
 import tools.jackson.databind.node.ObjectNode;
@@ -28,6 +29,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,7 +58,12 @@ final class TestVolumes implements ObjectReader, AutoCloseable {
         bucket =
                 new Bucket(
                         () -> Optional.of(new ArchiveUrl.Directory(site)),
-                        () -> Optional.of(ARCHIVE),
+                        () ->
+                                Optional.of(
+                                        new Archive.Directories(
+                                                Optional.of(ARCHIVE),
+                                                Set.of("trireme-former"),
+                                                Optional.of(START))),
                         pki);
         steps =
                 new TaskSteps(
@@ -126,7 +133,7 @@ final class TestVolumes implements ObjectReader, AutoCloseable {
 
     List<ClaimStatus> claims() throws IOException {
         return inventory.claims(
-                CopyRecords.byVolume(bucket.records().list().copies().stream()), state.tasks());
+                CopyRecords.byVolume(bucket.list().copies().stream()), state.tasks());
     }
 
     VolumeRequest.Plan plan(VolumeRequest request) throws IOException {
@@ -135,8 +142,12 @@ final class TestVolumes implements ObjectReader, AutoCloseable {
 
     /** Records a copy that has no data. */
     Copy record(String claim, Instant time) throws IOException {
+        return record(ARCHIVE, claim, time);
+    }
+
+    Copy record(String archive, String claim, Instant time) throws IOException {
         var repository =
-                new Repository(ARCHIVE, "pvc-" + claim, bucket.presentKey().id(), "0".repeat(8));
+                new Repository(archive, "pvc-" + claim, bucket.presentKey().id(), "0".repeat(8));
         var copy = new Copy(repository, time, Sha256.hex(claim + time), 1);
         bucket.records().add(copy, claim);
         return copy;

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.api.text.Sha256;
 import io.trireme.api.volume.LocalVolumeProtocol;
 import io.trireme.config.admin.RejectedException;
+import io.trireme.config.pki.RecoveryKey;
+import io.trireme.config.pki.RecoveryKeys;
 import io.trireme.protection.volume.VolumeRequest.Verb;
 import io.trireme.protection.volume.VolumeTask.Kind;
 import io.trireme.protection.volume.VolumeTask.Phase;
@@ -51,7 +54,10 @@ final class VolumePlansTest {
     }
 
     private boolean isDueAfter(int minutes) throws IOException {
-        return BackupPlan.isDue(cluster.claims().getFirst(), START.plusSeconds(60L * minutes));
+        return BackupPlan.isDue(
+                cluster.claims().getFirst(),
+                cluster.bucket.presentKey().id(),
+                START.plusSeconds(60L * minutes));
     }
 
     private static VolumeRequest request(Verb verb, String target) {
@@ -241,6 +247,78 @@ final class VolumePlansTest {
                     !started, task.failed("a fault", START).phase() == Phase.UNDO, task::toString);
         }
         assertTrue(started);
+    }
+
+    @Test
+    void newRecoveryKeyMakesABackupDue() throws IOException {
+        cluster.record("data", START);
+
+        RecoveryKeys.replace(cluster.pki, RecoveryKey.generate());
+
+        assertTrue(isDueAfter(1));
+    }
+
+    @Test
+    void copiesOfOtherHistoriesDoNotCount() throws IOException {
+        Copy inherited = cluster.record("trireme-former", "data", START.minusSeconds(1));
+        cluster.record("trireme-former", "data", START.plusSeconds(1));
+        cluster.record("trireme-drill", "data", START.minusSeconds(2));
+
+        assertEquals(List.of(inherited), cluster.claims().getFirst().copies());
+    }
+
+    @Test
+    void oneOfAPodsClaimsDoesNotGoBackWhileThePodExists() throws IOException {
+        cluster.record("data", START);
+        cluster.claim("log", "a");
+        cluster.pod("db", "a", "data", "log");
+
+        assertRejected("--to-time " + START, request(Verb.RESTORE, ""));
+    }
+
+    @Test
+    void swapInPlaceCannotBeCanceledWhileItsNodeIsUp() throws IOException {
+        cluster.record("data", START);
+        VolumeTask restore = cluster.plan(request(Verb.RESTORE, "")).tasks().getFirst();
+        cluster.state.begin(restore.in(Phase.SWAP, START, ""));
+        assertRejected("no task that can be canceled", request(Verb.CANCEL, ""));
+
+        cluster.remove("nodes", "a");
+
+        assertEquals(1, cluster.plan(request(Verb.CANCEL, "")).tasks().size());
+    }
+
+    @Test
+    void dataOnAnotherNodeIsOfferedIfThatHasMadeTheNewestCopy() throws IOException {
+        Repository old = cluster.record("data", START).repository();
+        cluster.node("a");
+        cluster.node("b", "data");
+        assertEquals(
+                List.of("volume-lost: trireme volume restore data -n shop --lost"),
+                problemsAfter(1));
+
+        var moved =
+                new Repository(
+                        old.archive(), old.volume(), old.keyId(), cluster.inventory.holderOf("b"));
+        cluster.bucket
+                .records()
+                .add(new Copy(moved, START.plusSeconds(1), Sha256.hex("b"), 1), "data");
+
+        assertEquals(
+                List.of("volume-lost: trireme volume move data -n shop --to b"), problemsAfter(1));
+        assertRejected("may be newer", request(Verb.REPLACE, ""));
+        assertEquals(Kind.ADOPT, cluster.plan(request(Verb.MOVE, "b")).tasks().getFirst().kind());
+    }
+
+    @Test
+    void claimIsLostOnlyWithoutDataAndCopy() throws IOException {
+        Instant later = START.plusSeconds(60);
+        cluster.node("a").remove("status");
+        assertFalse(VolumeProblems.isBeyondRepair(cluster.claims().getFirst(), later));
+        cluster.node("a");
+        assertTrue(VolumeProblems.isBeyondRepair(cluster.claims().getFirst(), later));
+        cluster.record("data", START);
+        assertFalse(VolumeProblems.isBeyondRepair(cluster.claims().getFirst(), later));
     }
 
     @Test

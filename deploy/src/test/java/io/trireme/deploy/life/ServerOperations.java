@@ -53,6 +53,7 @@ final class ServerOperations {
                         server.store(),
                         server.certificates(),
                         server.objects(),
+                        () -> server.archive().findUrl().isPresent(),
                         server.archive()::sealKeys,
                         admin,
                         server.clock());

@@ -1,5 +1,6 @@
 package io.trireme.machine.install;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
@@ -412,10 +413,13 @@ public final class Leave {
             return;
         }
         NodeRemoval node = found.get();
-        var pods =
-                node.podsToEvict(options.accepted(), "nothing was changed").stream()
-                        .map(pod -> ObjectKey.of(pod).toString())
-                        .toList();
+        List<Pod> evicted = node.podsToEvict(options.accepted(), "nothing was changed");
+        for (ObjectKey claim : node.localClaims(evicted)) {
+            machine.result(
+                    "The volume of %s stays on this machine, and its pods will run nowhere. To keep them, first run `trireme volume move %s -n %s --to NODE` on a server."
+                            .formatted(claim, claim.name(), claim.namespace()));
+        }
+        var pods = evicted.stream().map(pod -> ObjectKey.of(pod).toString()).toList();
         steps.add(
                 new Step(
                         "cordon node "

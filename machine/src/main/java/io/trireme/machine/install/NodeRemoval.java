@@ -45,6 +45,11 @@ final class NodeRemoval implements AutoCloseable {
                 .map(tls -> new NodeRemoval(name, new JoinClient(servers, tls)));
     }
 
+    /** See {@link Drain#localClaims}. */
+    List<ObjectKey> localClaims(List<Pod> pods) throws InterruptedException {
+        return new Drain(client.api(), name).localClaims(pods);
+    }
+
     String name() {
         return name;
     }

@@ -49,6 +49,11 @@ public record BackupInventory(
     public record BackupFile(String file, String time, long sizeBytes, boolean secrets) {}
 
     public static BackupInventory read(ServerConfig server) throws IOException {
+        return read(server, server.backups().archive().offSite());
+    }
+
+    static BackupInventory read(ServerConfig server, Optional<ArchiveUrl> offSite)
+            throws IOException {
         var keys = new ArrayList<String>();
         for (Path file : RecoveryKeys.files(server.pkiDir())) {
             RecoveryKeys.findId(file).ifPresent(keys::add);
@@ -57,7 +62,7 @@ public record BackupInventory(
                 server.clusterId(),
                 files(server),
                 ArchiveSource.stretches(new BackupDirectory(server)),
-                server.backups().archive().offSite().map(ArchiveUrl::toString),
+                offSite.map(ArchiveUrl::toString),
                 keys,
                 EncryptionKey.findAll(EncryptionKey.file(server.pkiDir()))
                         .orElse(List.of())

@@ -83,7 +83,8 @@ public record BackupRoutes(ServerConfig config, Store store, ScheduledBackups sc
     private ApiReply handle(ApiRequest request, User user) throws InterruptedException {
         JsonRoute.requireNoBody(request);
         return switch (request.method() + " " + request.path()) {
-            case "GET " + BACKUPS -> JsonRoute.reply(() -> BackupInventory.read(config));
+            case "GET " + BACKUPS ->
+                    JsonRoute.reply(() -> BackupInventory.read(config, scheduled.findOffSite()));
             case "GET " + SCHEDULE ->
                     JsonRoute.reply(() ->
                             new Schedule(

@@ -1,14 +1,20 @@
 package io.trireme.operations.restart;
 
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.volume.LocalVolumeProtocol;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ListOptions;
 import io.trireme.client.ObjectKey;
+import io.trireme.client.json.ObjectCodec;
+import io.trireme.controllers.workload.PodClaims;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -23,6 +29,27 @@ public record Drain(ApiClient api, String node) {
                 .stream()
                 .filter(pod -> !isFinished(pod) && !belongsToNode(pod))
                 .toList();
+    }
+
+    /** The claims of these pods that have a local volume, without which the pods run nowhere. */
+    public List<ObjectKey> localClaims(List<Pod> pods) throws InterruptedException {
+        var local = new ArrayList<ObjectKey>();
+        for (ObjectKey claim :
+                pods.stream().flatMap(pod -> PodClaims.of(pod).stream()).distinct().toList()) {
+            Optional<String> volume =
+                    api.resource(PersistentVolumeClaim.class)
+                            .find(claim)
+                            .map(found -> found.getSpec().getVolumeName());
+            if (volume.isPresent()
+                    && api.resource(PersistentVolume.class)
+                            .find("", volume.get())
+                            .flatMap(found ->
+                                    LocalVolumeProtocol.findNode(ObjectCodec.toTree(found)))
+                            .isPresent()) {
+                local.add(claim);
+            }
+        }
+        return local;
     }
 
     private static boolean isFinished(Pod pod) {

@@ -1,6 +1,8 @@
 package io.trireme.operations.restart;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.client.ApiClient;
+import io.trireme.client.ObjectKey;
 import io.trireme.config.ConfigException;
 import io.trireme.config.admin.RejectedException;
 import io.trireme.operations.Action;
@@ -102,17 +104,26 @@ public record RestartKind(boolean local, Supplier<ApiClient> admin) implements O
                                 ? machines.getFirst().name()
                                 : machines.size() + " machines");
         List<DrainLoss> accepted = DrainLoss.parse(parameters.getOrDefault(ACCEPTED_LOSSES, ""));
-        List<Step> steps = reboot ? planReboot(machines, accepted) : restartSteps(machines, scope);
-        return new Plan(NAME, summary, steps, notes(machines, reboot, accepted, names.isEmpty()));
+        List<String> notes = notes(machines, reboot, accepted, names.isEmpty());
+        List<Step> steps =
+                reboot ? planReboot(machines, accepted, notes) : restartSteps(machines, scope);
+        return new Plan(NAME, summary, steps, notes);
     }
 
-    private List<Step> planReboot(List<Machine> machines, List<DrainLoss> accepted)
+    private List<Step> planReboot(
+            List<Machine> machines, List<DrainLoss> accepted, List<String> notes)
             throws InterruptedException {
         List<DrainLoss> forbidden = DrainLoss.allBut(accepted);
         var evicted = new ArrayList<DrainLoss.Victim>();
         for (Machine machine : machines) {
-            if (machine.node() && machine.ready() && !forbidden.isEmpty()) {
-                var pods = new Drain(admin.get(), machine.name()).podsToEvict();
+            if (machine.node() && machine.ready()) {
+                var drain = new Drain(admin.get(), machine.name());
+                List<Pod> pods = drain.podsToEvict();
+                for (ObjectKey claim : drain.localClaims(pods)) {
+                    notes.add(
+                            "The volume of %s stays on %s, so its pods are down until that is back."
+                                    .formatted(claim, machine.name()));
+                }
                 evicted.addAll(DrainLoss.victims(forbidden, pods));
             }
         }

@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -70,6 +71,7 @@ public final class CaRotation implements Feature, OperationKind, OperationLoops.
             Store store,
             CertificateRotation certificates,
             ObjectReader objects,
+            BooleanSupplier hasOffSite,
             OffSiteKeyUpload archive,
             Supplier<ApiClient> admin,
             InstantSource clock) {}

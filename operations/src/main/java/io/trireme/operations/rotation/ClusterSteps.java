@@ -30,7 +30,7 @@ record ClusterSteps(CaRotation.Parts parts, RotationStore store) {
 
     /** Whether a rotation with these parameters waits for the off-site archive. */
     boolean archivesFirst(Map<String, String> parameters) {
-        return parts.config().backups().archive().offSite().isPresent()
+        return parts.hasOffSite().getAsBoolean()
                 && !parameters.containsKey(OffSiteKeyUpload.ALLOW_UNARCHIVED);
     }
 

@@ -103,8 +103,7 @@ final class BackupCreateCommand implements Callable<Integer> {
     }
 
     /** Returns whether none has failed. The store is saved in any case. */
-    private static boolean copyVolumes(AdminClient client, PrintWriter out)
-            throws InterruptedException {
+    private boolean copyVolumes(AdminClient client, PrintWriter out) throws InterruptedException {
         try {
             Optional<VolumeRequest.Claims> claims = VolumeListing.find(client);
             if (claims.isEmpty() || claims.get().items().isEmpty()) {
@@ -113,7 +112,7 @@ final class BackupCreateCommand implements Callable<Integer> {
                 out.println("The local volumes are not copied, because archive-url is not set.");
                 return true;
             }
-            var tasks = new VolumeTasks(client, out);
+            var tasks = new VolumeTasks(client, out, spec.commandLine().getErr());
             var request = VolumeRequest.of(VolumeRequest.Verb.BACKUP, "", "");
             boolean complete = tasks.explain(request).omissions().isEmpty();
             return !VolumeTasks.anyFailed(tasks.await(tasks.submit(request))) && complete;

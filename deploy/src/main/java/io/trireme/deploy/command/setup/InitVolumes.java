@@ -45,7 +45,8 @@ final class InitVolumes {
             if (VolumeListing.read(client).items().isEmpty()) {
                 return;
             }
-            var tasks = new VolumeTasks(client, new PrintWriter(text));
+            var writer = new PrintWriter(text);
+            var tasks = new VolumeTasks(client, writer, writer);
             var _ = tasks.explain(request);
             if (lost) {
                 // A cluster from an earlier release's backup raises its version just after its

@@ -26,7 +26,7 @@ final class ClaimOptions {
 
     @Option(
             names = {"-n", "--namespace"},
-            paramLabel = "NAMESPACE",
+            paramLabel = "NAME",
             description = "the claim's namespace (default: that of the kubeconfig, or default)")
     private Optional<String> namespace = Optional.empty();
 

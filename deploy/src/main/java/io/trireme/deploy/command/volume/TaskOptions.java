@@ -22,10 +22,10 @@ final class TaskOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
-    @Option(names = "--dry-run", description = "print what would be done, and exit")
+    @Option(names = "--dry-run", description = "print the plan, and change nothing")
     private boolean dryRun;
 
-    @Option(names = "--no-wait", description = "exit once the servers have the task")
+    @Option(names = "--no-wait", description = "return once the cluster has accepted the change")
     private boolean noWait;
 
     @Mixin private Prompt prompt;
@@ -36,7 +36,7 @@ final class TaskOptions {
                 output.isJson() ? spec.commandLine().getErr() : spec.commandLine().getOut();
         try (var client = cluster.client(ClaimOptions.TIMEOUT)) {
             cluster.announce();
-            var tasks = new VolumeTasks(client, out);
+            var tasks = new VolumeTasks(client, out, spec.commandLine().getErr());
             VolumeRequest.Plan plan = tasks.explain(request);
             List<VolumeTask> result = plan.tasks();
             if (dryRun) {

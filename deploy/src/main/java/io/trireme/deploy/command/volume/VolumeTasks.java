@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Starts tasks of volumes and follows them, for any command. They go on if it is interrupted. */
-public record VolumeTasks(AdminClient client, PrintWriter out) {
+public record VolumeTasks(AdminClient client, PrintWriter out, PrintWriter progress) {
     private static final Duration POLL = Duration.ofMillis(250);
 
     /** Prints what a request would do. */
@@ -60,8 +60,9 @@ public record VolumeTasks(AdminClient client, PrintWriter out) {
                 states.put(task.id(), task);
                 String line = describe(task);
                 if (!line.equals(printed.put(task.id(), line))) {
-                    out.println(line);
-                    out.flush();
+                    PrintWriter writer = task.active() ? progress : out;
+                    writer.println(line);
+                    writer.flush();
                 }
             }
             if (states.values().stream().anyMatch(VolumeTask::active)) {

@@ -23,6 +23,17 @@ public record Restic(List<String> wrapper, String url, String password) {
     private static final int OUTPUT_BYTES_MAX = 1 << 20;
     private static final int MESSAGE_CHARS_MAX = 400;
 
+    private static final int EXIT_LOCKED = 11;
+
+    /** Another process uses the repository, or has died less than half an hour ago. */
+    public static final class LockedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        LockedException() {
+            super("the repository is locked, because it is being pruned or that was interrupted");
+        }
+    }
+
     /** Runs a command, and returns its output. Interrupting the thread kills it. */
     public String run(List<String> arguments) throws IOException, InterruptedException {
         var environment =
@@ -45,14 +56,16 @@ public record Restic(List<String> wrapper, String url, String password) {
                                 "--quiet",
                                 "--no-cache",
                                 "--option=rest.connections=2",
-                                "--retry-lock=1h",
+                                "--retry-lock=5m",
                                 "--stuck-request-timeout=2m"));
         command.addAll(arguments);
         try {
             var result =
                     new Commands(wrapper, environment, OUTPUT_BYTES_MAX)
                             .execute(command, "", LIMIT);
-            if (result.exitCode() != 0) {
+            if (result.exitCode() == EXIT_LOCKED) {
+                throw new LockedException();
+            } else if (result.exitCode() != 0) {
                 String reason = result.stderr().strip().replace(url, "").replaceAll("\\s+", " ");
                 throw new IOException(
                         "restic %s failed: %s"

@@ -31,16 +31,21 @@ import java.util.Optional;
 final class StagedCopy {
     /**
      * A pod can replace a directory by a link while {@code cp} is below it, so {@code cp} sees the
-     * volume through a mount that follows no link. That mount also hides the mounts in the volume.
+     * volume and its copy through mounts that follow no link. These also hide the mounts in the
+     * volume.
      */
     private static final String COPY =
             """
             mount --bind -o ro,nosymfollow "$1" "$1"
+            mount --bind -o nosymfollow "${2%/*}" "${2%/*}"
             findmnt -no OPTIONS -M "$1" | grep -q nosymfollow || { echo "Linux 5.10 or later is needed" >&2; exit 2; }
             exec cp --archive --update --reflink=auto --no-target-directory "$1" "$2"
             """;
 
-    private static final Duration LIMIT = Duration.ofDays(7);
+    /** A pod can make {@code cp} wait for ever, by replacing a file with a pipe. */
+    private static final Duration LIMIT = Duration.ofMinutes(10);
+
+    private static final long BYTES_PER_SECOND_MIN = 4 << 20;
     private static final int OUTPUT_BYTES_MAX = 1 << 26;
 
     /** Some file systems record times in whole seconds. */
@@ -89,7 +94,7 @@ final class StagedCopy {
 
     /** Copies while pods write. Files vanish meanwhile, so only the last round judges errors. */
     void approach(Survey survey) throws IOException, InterruptedException {
-        var _ = copyChanges();
+        var _ = copyChanges(LIMIT.plusSeconds(survey.sizeBytes() / BYTES_PER_SECOND_MIN));
         last = Optional.of(survey);
     }
 
@@ -100,7 +105,7 @@ final class StagedCopy {
      * @throws IOException also if something wrote to the original meanwhile
      */
     void finish(FileTime pausedAt) throws IOException, InterruptedException {
-        Commands.Result result = copyChanges();
+        Commands.Result result = copyChanges(LIMIT);
         if (result.exitCode() != 0) {
             throw Commands.failure(List.of("cp"), result);
         }
@@ -118,7 +123,7 @@ final class StagedCopy {
                 "the copy is not consistent: something that is not paused wrote to " + original);
     }
 
-    private Commands.Result copyChanges() throws IOException, InterruptedException {
+    private Commands.Result copyChanges(Duration limit) throws IOException, InterruptedException {
         if (last.isPresent() && Files.exists(copy)) {
             removeOutdated(last.get());
         }
@@ -134,7 +139,7 @@ final class StagedCopy {
                         original.toString(),
                         copy.toString()),
                 "",
-                LIMIT);
+                limit);
     }
 
     private void removeOutdated(Survey before) throws IOException {

@@ -1,5 +1,7 @@
 package io.trireme.node.kubelet.volumecopy;
 
+import com.google.common.collect.Comparators;
+
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.node.kubelet.stats.DirectoryWalk;
@@ -28,8 +30,9 @@ final class UsageReporter {
 
     private final VolumeRoutesClient servers;
     private final LocalVolumeDirectories volumes;
-    private Set<String> reported = Set.of();
+    private Map<String, Long> measured = Map.of();
     private Deadline due = Deadline.now();
+    private boolean sent;
 
     UsageReporter(VolumeRoutesClient servers, LocalVolumeDirectories volumes) {
         this.servers = servers;
@@ -39,37 +42,37 @@ final class UsageReporter {
     /** Reports if that is due or the volumes are others, and returns the time until it is due. */
     Duration report() throws IOException, InterruptedException {
         Set<String> names = Blocking.read(volumes::names);
-        if (!names.equals(reported) || due.passed()) {
+        if (!names.equals(measured.keySet()) || due.passed()) {
             var began = Deadline.now();
-            var usage = new VolumeWork.Usage(Blocking.read(() -> measure(names)));
-            long pauseNanos = began.elapsed().toNanos() * PAUSE_FACTOR;
+            measured = Blocking.read(() -> measure(names));
+            sent = false;
+            Duration pause =
+                    Comparators.max(began.elapsed().multipliedBy(PAUSE_FACTOR), PERIOD_MIN);
+            due = Deadline.in(names.isEmpty() ? PERIOD_MAX : Comparators.min(pause, PERIOD_MAX));
+        }
+        if (!sent) {
             try {
-                servers.post(VolumeWork.USAGE, usage);
+                servers.post(VolumeWork.USAGE, new VolumeWork.Usage(measured));
+                sent = true;
             } catch (ApiClientException | ApiUnreachableException e) {
                 // The servers are down, or their upgrade has not ended.
                 log.atDebug().setCause(e).log("cannot report the local volumes");
-                due = Deadline.now();
                 return Duration.ofSeconds(10);
             }
-            reported = names;
-            due =
-                    Deadline.in(
-                            names.isEmpty()
-                                    ? PERIOD_MAX
-                                    : Duration.ofNanos(
-                                            Math.clamp(
-                                                    pauseNanos,
-                                                    PERIOD_MIN.toNanos(),
-                                                    PERIOD_MAX.toNanos())));
         }
         return due.left();
+    }
+
+    /** A report that equals the last one costs no write. */
+    private static long rounded(long bytes) {
+        return bytes & -Math.max(1, Long.highestOneBit(bytes) >> 6);
     }
 
     private Map<String, Long> measure(Set<String> names) throws IOException {
         var usedBytes = new TreeMap<String, Long>();
         for (String name : names) {
             DirectoryWalk.measure(volumes.directory().resolve(name), Instant.EPOCH)
-                    .ifPresent(usage -> usedBytes.put(name, usage.usedBytes()));
+                    .ifPresent(usage -> usedBytes.put(name, rounded(usage.usedBytes())));
         }
         return usedBytes;
     }
