@@ -1,6 +1,7 @@
 package io.trireme.apiserver;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.Arrays;
 
@@ -21,6 +22,15 @@ public interface BodySink {
      */
     default void write(byte[] buffer, int length) throws IOException {
         write(Arrays.copyOf(buffer, length));
+    }
+
+    /** Writes and sends all of a stream, in pieces of 64 KiB. */
+    default void transferFrom(InputStream in) throws IOException {
+        int size = 64 << 10;
+        for (byte[] chunk = in.readNBytes(size); chunk.length > 0; chunk = in.readNBytes(size)) {
+            write(chunk);
+            flush();
+        }
     }
 
     /** Sends what was written so far. A watch flushes after each batch of events. */

@@ -246,9 +246,6 @@ final class VolumeCopiesIT {
         String target = otherNode();
         String uid = podUid();
 
-        Result reboot =
-                nodes.cluster().trireme("restart", "--reboot", "--dry-run", "--allow-downtime");
-        System.out.println(reboot.describe());
         volume("move", CLAIM, "--to=" + target).requireSuccess();
 
         awaitNewPodOn(target, uid);

@@ -1,5 +1,6 @@
 package io.trireme.protection.volume;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 
 import io.fabric8.kubernetes.api.model.PersistentVolume;
@@ -120,10 +121,9 @@ final class CopyMaintenance implements AutoCloseable {
         List<Copy> expired =
                 abandoned ? listing.copies() : BackupPlan.expired(listing.copies(), retention, now);
         var kept = new ArrayList<Copy>();
-        for (Copy copy : listing.copies()) {
-            if (!copy.repository().equals(repository)) {
-                continue;
-            } else if (expired.contains(copy)) {
+        for (Copy copy :
+                Iterables.filter(listing.copies(), one -> one.repository().equals(repository))) {
+            if (expired.contains(copy)) {
                 records.remove(copy);
             } else {
                 kept.add(copy);

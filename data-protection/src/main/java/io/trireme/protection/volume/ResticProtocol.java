@@ -41,7 +41,6 @@ record ResticProtocol(FileTree files, Repository repository, Access access) {
             Pattern.compile("(data|index|keys|locks|snapshots)/([0-9a-f]{64})?");
     private static final Pattern RANGE = Pattern.compile("bytes=(\\d{1,18})-(\\d{1,18})?");
     private static final String CONFIG = "config";
-    private static final int CHUNK_BYTES = 64 << 10;
 
     /** A pack has 16 MiB, unless it holds the listing of a huge directory. */
     private static final long FILE_BYTES_MAX = 256 << 20;
@@ -146,10 +145,7 @@ record ResticProtocol(FileTree files, Repository repository, Access access) {
                     @Override
                     public void writeTo(BodySink sink) throws IOException {
                         try (InputStream in = part.content()) {
-                            for (byte[] chunk; (chunk = in.readNBytes(CHUNK_BYTES)).length > 0; ) {
-                                sink.write(chunk);
-                                sink.flush();
-                            }
+                            sink.transferFrom(in);
                         }
                     }
 

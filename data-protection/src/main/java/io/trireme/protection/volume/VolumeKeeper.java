@@ -1,5 +1,6 @@
 package io.trireme.protection.volume;
 
+import io.trireme.client.ApiClientException;
 import io.trireme.client.events.EventRecorder;
 import io.trireme.node.task.Deadline;
 import io.trireme.protection.volume.VolumeState.Stored;
@@ -9,6 +10,9 @@ import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
 import io.trireme.store.Revision;
 import io.trireme.store.Watch;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -29,6 +33,8 @@ import java.util.stream.Collectors;
  * finds the problems. One thread runs it.
  */
 final class VolumeKeeper implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(VolumeKeeper.class);
+
     private static final Duration PERIOD = Duration.ofSeconds(10);
     private static final Duration PERIOD_MIN = Duration.ofSeconds(1);
     private static final Duration FINISHED_RETENTION = Duration.ofMinutes(10);
@@ -60,12 +66,21 @@ final class VolumeKeeper implements AutoCloseable {
                         .watch(
                                 KeyRange.prefix(Bytes.utf8(VolumeState.TASKS)),
                                 new Revision(state.store().status().revision().value() + 1));
+        changes.reportProgressFrom(Revision.MAX);
     }
 
     /** Returns when this server no longer leads, or the store has ended the watch. */
     void runWhile(BooleanSupplier leading) throws IOException, InterruptedException {
         do {
-            step();
+            try {
+                step();
+            } catch (ApiClientException e) {
+                // A webhook that rejects one write must not stop the tasks that are under way.
+                log.atWarn()
+                        .addKeyValue("reason", e.getMessage())
+                        .log("cannot update a volume or its Node, will retry");
+                survey = Deadline.in(PERIOD);
+            }
         } while (awaitWork() && leading.getAsBoolean());
     }
 

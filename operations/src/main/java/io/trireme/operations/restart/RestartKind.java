@@ -116,7 +116,7 @@ public record RestartKind(boolean local, Supplier<ApiClient> admin) implements O
         List<DrainLoss> forbidden = DrainLoss.allBut(accepted);
         var evicted = new ArrayList<DrainLoss.Victim>();
         for (Machine machine : machines) {
-            if (machine.node() && machine.ready()) {
+            if (machine.node() && machine.ready() && !forbidden.isEmpty()) {
                 var drain = new Drain(admin.get(), machine.name());
                 List<Pod> pods = drain.podsToEvict();
                 for (ObjectKey claim : drain.localClaims(pods)) {

@@ -165,6 +165,30 @@ final class CordonsTest {
     }
 
     @Test
+    void planNamesTheLocalVolumesThatStay() throws Exception {
+        createNode(false);
+        send(
+                "POST",
+                "/api/v1/persistentvolumes",
+                "{'metadata':{'name':'pvc-1','annotations':{'pv.kubernetes.io/provisioned-by':'trireme.io/local'}},'spec':{'accessModes':['ReadWriteOnce'],'capacity':{'storage':'1Gi'},'local':{'path':'/v'},'nodeAffinity':{'required':{'nodeSelectorTerms':[{'matchExpressions':[{'key':'kubernetes.io/hostname','operator':'In','values':['n']}]}]}}}}");
+        send(
+                "POST",
+                "/api/v1/namespaces/shop/persistentvolumeclaims",
+                "{'metadata':{'name':'data'},'spec':{'accessModes':['ReadWriteOnce'],'resources':{'requests':{'storage':'1Gi'}},'volumeName':'pvc-1'}}");
+        createPod(
+                "db",
+                owner("StatefulSet"),
+                "{'name':'v','persistentVolumeClaim':{'claimName':'data'}}");
+
+        List<String> notes = plan().notes();
+
+        assertTrue(
+                notes.contains(
+                        "The volume of shop/data stays on n, so its pods are down until that is back."),
+                notes::toString);
+    }
+
+    @Test
     void repeatedDrainStillUncordonsAndLeavesNoAnnotation() throws Exception {
         createNode(false);
 

@@ -228,7 +228,7 @@ final class StagedCopy {
                         return FileVisitResult.CONTINUE;
                     }
 
-                    /** A removal shows in the change time of the directory. */
+                    // A removal shows in the change time of the directory.
                     @Override
                     public FileVisitResult visitFileFailed(Path entry, IOException failure) {
                         return FileVisitResult.CONTINUE;

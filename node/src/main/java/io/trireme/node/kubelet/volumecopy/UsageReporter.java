@@ -23,7 +23,7 @@ import java.util.TreeMap;
 final class UsageReporter {
     private static final Logger log = LoggerFactory.getLogger(UsageReporter.class);
     private static final Duration PERIOD_MIN = Duration.ofMinutes(1);
-    private static final Duration PERIOD_MAX = Duration.ofHours(1);
+    private static final Duration PERIOD_MAX = Duration.ofMinutes(15);
 
     /** Measuring takes at most this part of the time. */
     private static final int PAUSE_FACTOR = 100;

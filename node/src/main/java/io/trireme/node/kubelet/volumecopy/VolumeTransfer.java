@@ -72,15 +72,7 @@ public final class VolumeTransfer {
                         tar(
                                 directory,
                                 List.of("--create", "--format=posix", "--sparse", "."),
-                                tar -> {
-                                    byte[] chunk;
-                                    while ((chunk = tar.getInputStream().readNBytes(CHUNK_BYTES))
-                                                    .length
-                                            > 0) {
-                                        sink.write(chunk);
-                                        sink.flush();
-                                    }
-                                }));
+                                tar -> sink.transferFrom(tar.getInputStream())));
     }
 
     /** Fills an empty directory. */
