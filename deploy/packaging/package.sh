@@ -21,7 +21,8 @@ root=${here%/deploy/packaging}
 modules=java.base,java.desktop,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml
 modules+=,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.management.jfr,jdk.naming.dns
 modules+=,jdk.net,jdk.security.auth,jdk.unsupported
-size_max=$((180 << 20))
+# 12 MiB of this are for restic.
+size_max=$((192 << 20))
 
 usage() {
   echo "usage: ./trireme package [--arch amd64|arm64] [--jdk DIRECTORY] [tar] [deb] [rpm], or: ./trireme package image" >&2
