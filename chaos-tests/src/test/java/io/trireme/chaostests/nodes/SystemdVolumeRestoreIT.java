@@ -29,7 +29,8 @@ final class SystemdVolumeRestoreIT {
             """
             mkdir "$0" && cd "$0" && cp -a --parents /usr/lib/postgresql /usr/share/postgresql /usr/share/zoneinfo .
             ldd /usr/lib/postgresql/*/bin/* /usr/lib/postgresql/*/lib/amcheck.so | grep -o '\\s/lib\\S*' | sort -u |
-              xargs -I {} sh -c 'cp -L --parents {} .'
+              xargs -I {} cp -L --parents {} .
+            chmod -R a+rX .
             """;
 
     @TempDir private Path directory;

@@ -215,8 +215,16 @@ record Inventory(ObjectReader objects, VolumeState state) {
         return values;
     }
 
-    int countOfferingNodes() {
-        return objects.labelled(NODES, "", LocalVolumeProtocol.LABEL, "true").size();
+    /**
+     * The Nodes with local volumes that existed at a time. Later ones have come to replace them.
+     */
+    int countNodesAt(Instant time) {
+        return (int)
+                objects.labelled(NODES, "", LocalVolumeProtocol.LABEL, "true").stream()
+                        .map(node ->
+                                Instant.parse(node.at("/metadata/creationTimestamp").asString()))
+                        .filter(created -> !created.isAfter(time))
+                        .count();
     }
 
     /** Whether a node keeps its volumes in the directory that a volume's path names. */

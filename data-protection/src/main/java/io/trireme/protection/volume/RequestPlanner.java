@@ -238,7 +238,7 @@ final class RequestPlanner {
     private void add(Kind kind, String node, String target, List<Part> parts) {
         int awaited =
                 kind == Kind.REPLACE && request.claim().isEmpty()
-                        ? inventory.countOfferingNodes()
+                        ? inventory.countNodesAt(parts.getFirst().copy().orElseThrow().time())
                         : 0;
         tasks.add(
                 VolumeTask.begin(

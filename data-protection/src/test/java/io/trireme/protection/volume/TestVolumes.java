@@ -91,9 +91,13 @@ final class TestVolumes implements ObjectReader, AutoCloseable {
                 "nodes",
                 name,
                 """
-                metadata: {annotations: {storage.trireme.io/local-volumes-directory: /volumes}}
+                metadata:
+                  creationTimestamp: '%s'
+                  labels: {storage.trireme.io/local-volumes: 'true'}
+                  annotations: {storage.trireme.io/local-volumes-directory: /volumes}
                 status: {conditions: [{type: Ready, status: 'True'}], addresses: [{type: InternalIP, address: 192.0.2.1}]}
-                """);
+                """
+                        .formatted(now));
     }
 
     /** A claim of the namespace shop, whose volume is {@code pvc-NAME}. */

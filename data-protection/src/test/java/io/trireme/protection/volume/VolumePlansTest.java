@@ -208,6 +208,22 @@ final class VolumePlansTest {
     }
 
     @Test
+    void totalRestoreGoesOnOnceAsManyNodesWorkAsTheOldClusterHad() throws Exception {
+        cluster.record("data", START);
+        cluster.node("a", "data").remove("status");
+        cluster.node("b").remove("status");
+        cluster.now = START.plusSeconds(60);
+        cluster.node("c");
+        VolumeTask task =
+                cluster.plan(VolumeRequest.replaceAll(Optional.empty())).tasks().getFirst();
+        assertEquals(Phase.AWAIT_NODES, cluster.step(cluster.state.begin(task).id()).phase());
+
+        cluster.node("d");
+
+        assertEquals(Phase.BLOCK, cluster.step(task.id()).phase());
+    }
+
+    @Test
     void moveNeedsATargetThatPodsCanUseAndPodsThatReturn() {
         assertRejected("no node c", request(Verb.MOVE, "c"));
         cluster.node("c").withObject("/spec").put("unschedulable", true);
