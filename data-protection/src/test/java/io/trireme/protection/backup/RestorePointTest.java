@@ -250,14 +250,15 @@ final class RestorePointTest {
     }
 
     @Test
-    void olderKeyThatIsAlsoGivenChangesNothing() throws IOException {
+    void olderKeyThatIsAlsoGivenStaysRetired() throws IOException {
         var next = RecoveryKey.generate();
         RecoveryKeys.replace(old, next);
 
         RestorePoint.read(backUp(), RecoveryKeys.of(key, next)).installSecrets(fresh);
 
         assertEquals(Optional.of(next), RecoveryKeys.findCurrent(fresh));
-        assertEquals(RecoveryKeys.NONE, RecoveryKeys.retired(fresh));
+        // The copies of volumes may still need it.
+        assertEquals(RecoveryKeys.of(key), RecoveryKeys.retired(fresh));
     }
 
     @Test

@@ -167,6 +167,8 @@ final class CordonsTest {
     @Test
     void planNamesTheLocalVolumesThatStay() throws Exception {
         createNode(false);
+        send("POST", "/api/v1/namespaces", "{'metadata':{'name':'shop'}}");
+        send("POST", "/api/v1/namespaces/shop/serviceaccounts", "{'metadata':{'name':'default'}}");
         send(
                 "POST",
                 "/api/v1/persistentvolumes",

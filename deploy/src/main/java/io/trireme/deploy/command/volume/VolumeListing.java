@@ -27,13 +27,13 @@ public final class VolumeListing {
                 client, ApiCall.get(VolumeRequest.CLAIMS), VolumeRequest.Claims.class);
     }
 
-    /** Empty while the server is of a release that has no copies of volumes. */
+    /** Empty if the server's release has no such route, or the caller may not read it. */
     public static Optional<VolumeRequest.Claims> find(AdminClient client)
             throws IOException, InterruptedException {
         try {
             return Optional.of(read(client));
         } catch (ClientErrorException e) {
-            if (e.code() == 404) {
+            if (e.code() == 404 || e.code() == 403) {
                 return Optional.empty();
             }
             throw e;
