@@ -60,7 +60,7 @@ public record VolumeTask(
         }
     }
 
-    /** The phases, with what a user is told about them. */
+    /** The phases, each with its description for users. */
     public enum Phase {
         PREPARE("waiting for its turn"),
         BACK_UP("copying and uploading"),
