@@ -1,14 +1,18 @@
 package io.trireme.deploy.balancer;
 
+import static org.awaitility.Awaitility.await;
+
 import io.trireme.config.HostPort;
 
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -106,7 +110,10 @@ final class FakeApiServer implements AutoCloseable {
         socket.getOutputStream().flush();
     }
 
-    /** Returns when nothing is accepted any more. */
+    /**
+     * Returns when connections are refused. A process that another test is starting holds a copy of
+     * the listening socket for a moment, and the kernel accepts connections until it closes that.
+     */
     @Override
     public void close() throws IOException {
         listener.close();
@@ -118,6 +125,15 @@ final class FakeApiServer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
+        }
+        await().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(30)).until(this::refuses);
+    }
+
+    private boolean refuses() throws IOException {
+        try (var _ = new Socket(InetAddress.getLoopbackAddress(), listener.getLocalPort())) {
+            return false;
+        } catch (ConnectException _) {
+            return true;
         }
     }
 }
