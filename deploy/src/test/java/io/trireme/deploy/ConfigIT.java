@@ -14,12 +14,14 @@ import io.trireme.client.ApiResponse;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.config.ArchiveUrl;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.SettingsCopy;
 import io.trireme.config.pki.Credential;
 import io.trireme.config.pki.Issued;
 import io.trireme.config.pki.PrivateFolder;
 import io.trireme.operations.settings.SettingsAdoptedException;
+import io.trireme.protection.archive.ArchiveSource;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -140,6 +142,17 @@ final class ConfigIT {
         assertContains(
                 "copy the new keys to the off-site archive",
                 cluster.run(0, "certificates", "rotate-ca", "--dry-run"));
+
+        Path other = Files.createDirectory(directory.resolve("other-site"));
+        assertContains(
+                "without a restart",
+                cluster.run(0, "config", "set", "archive-url=" + other, "--yes"));
+        patiently()
+                .until(() -> !ArchiveSource.stretches(new ArchiveUrl.Directory(other)).isEmpty());
+
+        assertContains(
+                "without a restart", cluster.run(0, "config", "unset", "archive-url", "--yes"));
+        assertFalse(cluster.text("/trireme/v1/backups").contains(other.toString()));
     }
 
     private Path authorizationFile(String server) {

@@ -81,13 +81,6 @@ public sealed interface ArchiveUrl {
             return Optional.ofNullable(options.get(name));
         }
 
-        /** Whether both name the same files, and differ at most in how they are reached. */
-        public boolean isSamePlace(S3 other) {
-            return bucket.equals(other.bucket)
-                    && prefix.equals(other.prefix)
-                    && findOption("endpoint").equals(other.findOption("endpoint"));
-        }
-
         /** Gives an option another value, if the URL has it. */
         public S3 replaceOption(String name, String value) {
             String option = name + "=" + URLEncoder.encode(value, UTF_8).replace("+", "%20");

@@ -135,8 +135,7 @@ final class SettingsWiring implements Feature, SettingsTarget {
                 yield file.isPresent()
                         && core.api().join().authentication().canSwitchTo(file.get());
             }
-            case ClusterSettings.ARCHIVE_URL ->
-                    next.backups().archive().offSite().filter(core.archive()::canUse).isPresent();
+            case ClusterSettings.ARCHIVE_URL -> core.archive().isOn();
             default -> false;
         };
     }
@@ -158,7 +157,7 @@ final class SettingsWiring implements Feature, SettingsTarget {
                             .authentication()
                             .switchTo(next.authentication().configFile().orElseThrow());
             case ClusterSettings.ARCHIVE_URL -> {
-                ArchiveUrl url = next.backups().archive().offSite().orElseThrow();
+                Optional<ArchiveUrl> url = next.backups().archive().offSite();
                 core.archive().useUrl(url);
                 core.backups().useOffSite(url);
             }

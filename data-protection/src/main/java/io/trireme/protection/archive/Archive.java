@@ -8,13 +8,13 @@ import io.trireme.config.ServerConfig;
 import io.trireme.config.loop.FeatureLoops;
 import io.trireme.config.pki.RecoveryKey;
 import io.trireme.protection.backup.BackupDirectory;
+import io.trireme.protection.backup.FullCopies;
 import io.trireme.protection.backup.ScheduledBackups;
 import io.trireme.protection.encryption.Encryption;
 import io.trireme.store.KeyValue;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.StoreException;
-import io.trireme.store.ratis.files.DataDisk;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** A server's archive and its threads. Nothing in it delays a write or fails the server. */
@@ -53,6 +54,7 @@ public final class Archive implements AutoCloseable {
     private final BackupPurge backupPurge;
     private final Rehearsal rehearsal;
     private final ArchiveParts parts;
+    private final AtomicLong uploadGaps = new AtomicLong();
     private volatile Optional<Uploader> uploader;
 
     /** Known once the follower has looked; the status must not wait for a disk. */
@@ -64,7 +66,7 @@ public final class Archive implements AutoCloseable {
             Encryption encryption,
             ScheduledBackups backups,
             InstantSource clock,
-            FullBackups.FreeSpace free,
+            FullCopies.FreeSpace free,
             Storage.Opener offSite) {
         this.config = config;
         this.store = store;
@@ -75,7 +77,7 @@ public final class Archive implements AutoCloseable {
                 new LocalArchive(
                         new BackupDirectory(config).archive(),
                         config.backups().archive().sizeBytesMax());
-        this.fulls = new FullBackups(config, store, files, clock, free);
+        this.fulls = new FullBackups(new FullCopies(config, store, free), files, clock);
         this.sealer = new Sealer(config, files, clock);
         this.parts =
                 new ArchiveParts(
@@ -103,7 +105,11 @@ public final class Archive implements AutoCloseable {
 
     private Uploader newUploader(ArchiveUrl url) {
         return new Uploader(
-                parts, url, follower, () -> ArchiveStatus.firstReason(offReason(), pauseReason()));
+                parts,
+                url,
+                follower,
+                uploadGaps,
+                () -> ArchiveStatus.firstReason(offReason(), pauseReason()));
     }
 
     /**
@@ -121,13 +127,13 @@ public final class Archive implements AutoCloseable {
                         encryption,
                         backups,
                         clock,
-                        path -> DataDisk.space(path).freeBytes(),
+                        FullCopies.FreeSpace.REAL,
                         Storage::open)
                 .start();
     }
 
     Archive start() {
-        if (config.backups().archive().isOn()) {
+        if (isOn()) {
             following.start();
             maintenance.start();
             uploader.ifPresent(Uploader::start);
@@ -140,24 +146,16 @@ public final class Archive implements AutoCloseable {
         return new LocalHistory(files, this::awaitCurrent, encryption::pastKeys);
     }
 
-    /** Whether {@link #useUrl} can take a URL: the first, or one that differs in credentials. */
-    public boolean canUse(ArchiveUrl url) {
-        return findUrl()
-                .map(present ->
-                        present instanceof ArchiveUrl.S3 running
-                                && url instanceof ArchiveUrl.S3 wanted
-                                && running.isSamePlace(wanted))
-                .orElse(config.backups().archive().isOn());
+    /** Whether {@link #useUrl} has any effect. */
+    public boolean isOn() {
+        return config.backups().archive().isOn();
     }
 
-    /** Begins the uploads, or goes on with other credentials. For one thread. */
-    public void useUrl(ArchiveUrl url) {
-        if (uploader.isPresent()) {
-            uploader.get().useUrl(url);
-        } else {
-            uploader = Optional.of(newUploader(url));
-            uploader.get().start();
-        }
+    /** Ends the present uploads, and begins those to a URL. For one thread. */
+    public void useUrl(Optional<ArchiveUrl> url) {
+        uploader.ifPresent(Uploader::close);
+        uploader = url.map(this::newUploader);
+        uploader.ifPresent(Uploader::start);
     }
 
     /** The setting {@code archive-url}, with its present credentials. */
@@ -249,7 +247,7 @@ public final class Archive implements AutoCloseable {
     }
 
     long gaps() {
-        return follower.gaps() + uploader.map(Uploader::gaps).orElse(0L);
+        return follower.gaps() + uploadGaps.get();
     }
 
     /** Has every server delete its history and backups, and the uploader the off-site history. */
@@ -297,7 +295,7 @@ public final class Archive implements AutoCloseable {
 
     /** Why this server keeps no archive; empty if it does. */
     private String offReason() {
-        if (!config.backups().archive().isOn()) {
+        if (!isOn()) {
             return "archive-retention is 0";
         }
         return writable ? "" : "the default directory is not writable; set backup-dir";

@@ -1,9 +1,8 @@
 package io.trireme.protection.archive;
 
 import io.trireme.config.ArchiveSettings;
-import io.trireme.config.ServerConfig;
+import io.trireme.protection.backup.FullCopies;
 import io.trireme.protection.backup.NewFile;
-import io.trireme.store.Backup;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.backup.BackupSummary;
@@ -17,44 +16,30 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** Takes the full backups of a server's archive, and keeps it within its limits. Thread-safe. */
 final class FullBackups {
-
-    /** The least that the archive leaves free, as a scheduled backup does. */
-    private static final long RESERVE_BYTES = 1L << 30;
 
     private static final Duration INTERVAL_MAX = Duration.ofHours(6);
 
     /** The archive expires one chain at a time, so it needs several within each limit. */
     private static final int CHAINS = 4;
 
-    /** The free space of a directory's file system. */
-    interface FreeSpace {
-        long bytes(Path directory) throws IOException;
-    }
-
-    private final ServerConfig config;
+    private final FullCopies copies;
     private final ArchiveSettings settings;
     private final Store store;
     private final LocalArchive files;
     private final InstantSource clock;
-    private final FreeSpace free;
     private final ReentrantLock taking = new ReentrantLock();
 
-    FullBackups(
-            ServerConfig config,
-            Store store,
-            LocalArchive files,
-            InstantSource clock,
-            FreeSpace free) {
-        this.config = config;
-        this.settings = config.backups().archive();
-        this.store = store;
+    FullBackups(FullCopies copies, LocalArchive files, InstantSource clock) {
+        this.copies = copies;
+        this.settings = copies.config().backups().archive();
+        this.store = copies.store();
         this.files = files;
         this.clock = clock;
-        this.free = free;
     }
 
     boolean isDue() {
@@ -110,14 +95,14 @@ final class FullBackups {
         try (var file = NewFile.begin(files.directory().resolve("full"))) {
             // Without a quorum this fails before the work is done.
             var _ = store.currentRevision();
-            long storeBytes = store.space().inUseBytes();
-            requireFree(config.dataDir(), storeBytes);
-            requireRoom(storeBytes);
-            Instant time;
-            try (Backup backup = store.backup()) {
-                time = clock.instant();
-                file.write(out -> FullBackup.write(backup, out));
-            }
+            expire(store.space().inUseBytes());
+            var taken = new AtomicReference<Instant>();
+            copies.write(
+                    file,
+                    (backup, out) -> {
+                        taken.set(clock.instant());
+                        FullBackup.write(backup, out);
+                    });
             long sizeBytes = Files.size(file.part());
             // Allow more than half: ciphertext does not compress, and a full store is a little
             // above its quota. The changes until the next full backup still fit.
@@ -131,7 +116,7 @@ final class FullBackups {
                             "the new full backup",
                             Files.newInputStream(file.part()),
                             (FullBackup.Keys) _ -> {});
-            time = before.run(summary.revision(), time);
+            Instant time = before.run(summary.revision(), taken.get());
             return files.add(file.part(), ArchiveFile.Kind.FULL, summary.revision().value(), time);
         } finally {
             taking.unlock();
@@ -145,8 +130,7 @@ final class FullBackups {
 
     private void expire(long neededBytes) throws IOException {
         Catalog catalog = files.catalog();
-        long roomBytes =
-                catalog.sizeBytes() + free.bytes(files.directory()) - reserveBytes() - neededBytes;
+        long roomBytes = catalog.sizeBytes() + copies.spareBytes(files.directory()) - neededBytes;
         files.delete(
                 catalog.planExpired(
                         catalog.times().olderThan(settings.retention()),
@@ -166,14 +150,6 @@ final class FullBackups {
 
     /** Requires room for more bytes on a disk. */
     void requireFree(Path directory, long neededBytes) throws IOException {
-        if (free.bytes(directory) - neededBytes < reserveBytes()) {
-            throw new IOException(
-                    "the disk of %s is short: the archive must leave %d MiB free"
-                            .formatted(directory, reserveBytes() >> 20));
-        }
-    }
-
-    private long reserveBytes() {
-        return Math.max(RESERVE_BYTES, 2 * store.space().inUseBytes());
+        copies.requireFree(directory, neededBytes);
     }
 }

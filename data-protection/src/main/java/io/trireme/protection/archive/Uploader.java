@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -33,6 +32,7 @@ final class Uploader implements AutoCloseable {
 
     private final long createdNanos = System.nanoTime();
     private final ArchiveParts parts;
+    private final ArchiveUrl url;
     private final Follower follower;
     private final Supplier<String> pauseReason;
     private final ArchiveSettings settings;
@@ -62,7 +62,7 @@ final class Uploader implements AutoCloseable {
                     SECOND,
                     this::coordinate);
 
-    private final AtomicLong gaps = new AtomicLong();
+    private final AtomicLong gaps;
     private final Countdown uploadPause;
     private final Countdown listing = new Countdown(LIST_INTERVAL);
     private final Countdown expiry;
@@ -79,13 +79,18 @@ final class Uploader implements AutoCloseable {
 
     private volatile Optional<Instant> lastGap = Optional.empty();
     private volatile long purged;
-    private volatile ArchiveUrl url;
-    private final AtomicBoolean reconnect = new AtomicBoolean();
 
     /**
+     * @param gaps counts the times that uploads have missed changes
      * @param pauseReason why the server's own archive takes no changes; empty if it does
      */
-    Uploader(ArchiveParts parts, ArchiveUrl url, Follower follower, Supplier<String> pauseReason) {
+    Uploader(
+            ArchiveParts parts,
+            ArchiveUrl url,
+            Follower follower,
+            AtomicLong gaps,
+            Supplier<String> pauseReason) {
+        this.gaps = gaps;
         this.parts = parts;
         this.settings = parts.config().backups().archive();
         this.follower = follower;
@@ -110,19 +115,8 @@ final class Uploader implements AutoCloseable {
         maintenance.start();
     }
 
-    long gaps() {
-        return gaps.get();
-    }
-
     ArchiveUrl url() {
         return url;
-    }
-
-    /** The next upload connects again, with this URL of the same place. */
-    void useUrl(ArchiveUrl next) {
-        url = next;
-        reconnect.set(true);
-        changes.wake();
     }
 
     ArchiveStatus.OffSite status() {
@@ -186,7 +180,7 @@ final class Uploader implements AutoCloseable {
     }
 
     private Duration upload() throws IOException, InterruptedException {
-        if (reconnect.getAndSet(false) || !turn.isMine()) {
+        if (!turn.isMine()) {
             release();
             return POLL;
         }

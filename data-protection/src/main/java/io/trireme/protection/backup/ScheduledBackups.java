@@ -14,7 +14,6 @@ import io.trireme.protection.backup.Disks.Volume;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.ratis.files.DamagedData;
-import io.trireme.store.ratis.files.DataDisk;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,13 +66,14 @@ public final class ScheduledBackups implements Feature {
     private volatile boolean failing;
     private volatile boolean apart;
     private volatile boolean archiveApart;
-    private volatile Optional<ArchiveUrl> laterOffSite = Optional.empty();
+    private volatile Optional<ArchiveUrl> offSite;
     private volatile boolean closed;
 
     ScheduledBackups(ServerConfig config, BackupTask task, InstantSource clock) {
         this.config = config;
         this.interval = interval(config.backups());
         this.retention = config.backups().retention();
+        this.offSite = config.backups().archive().offSite();
         this.task = task;
         this.directory = new BackupDirectory(config);
         this.clock = clock;
@@ -85,7 +85,7 @@ public final class ScheduledBackups implements Feature {
     }
 
     public static ScheduledBackups start(ServerConfig config, Store store, InstantSource clock) {
-        var task = new BackupTask(config, store, path -> DataDisk.space(path).freeBytes());
+        var task = new BackupTask(config, store, FullCopies.FreeSpace.REAL);
         var backups = new ScheduledBackups(config, task, clock);
         if (backups.interval.isPositive()) {
             backups.thread.start();
@@ -240,14 +240,14 @@ public final class ScheduledBackups implements Feature {
     }
 
     /** Follows a change of {@code archive-url}. */
-    public void useOffSite(ArchiveUrl url) {
-        laterOffSite = Optional.of(url);
+    public void useOffSite(Optional<ArchiveUrl> url) {
+        offSite = url;
         locateCopies();
     }
 
     /** The present {@code archive-url}. */
     public Optional<ArchiveUrl> findOffSite() {
-        return laterOffSite.or(config.backups().archive()::offSite);
+        return offSite;
     }
 
     /** Runs with a backup, since the status must not wait for a file server. */

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -51,11 +52,19 @@ final class CopyMaintenance implements AutoCloseable {
     /** The copies that tasks have made, until a listing has them. */
     private final Set<Copy> made = ConcurrentHashMap.newKeySet();
 
+    /** The tasks that had ended before the first listing. Their copies may be in another bucket. */
+    private final Set<String> earlier;
+
     CopyMaintenance(TaskSteps steps, Duration retention) {
         this.steps = steps;
         this.state = steps.inventory().state();
         this.bucket = steps.bucket();
         this.retention = retention;
+        this.earlier =
+                state.tasks().stream()
+                        .filter(task -> !task.active())
+                        .map(VolumeTask::id)
+                        .collect(Collectors.toSet());
     }
 
     void start() {
@@ -66,7 +75,7 @@ final class CopyMaintenance implements AutoCloseable {
     Optional<Map<String, List<Copy>>> findCopies(List<VolumeTask> tasks) {
         tasks.stream()
                 .filter(task -> task.kind() == Kind.BACKUP && task.phase() == Phase.DONE)
-                .filter(task -> task.clusterId().equals(state.clusterId()))
+                .filter(task -> !earlier.contains(task.id()))
                 .forEach(task -> task.parts().forEach(part -> made.add(part.copy().orElseThrow())));
         List<Copy> recent = List.copyOf(made);
         return listed.map(copies ->

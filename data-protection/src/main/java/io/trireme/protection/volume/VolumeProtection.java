@@ -7,6 +7,7 @@ import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.client.ApiClient;
 import io.trireme.client.events.ApiEventRecorder;
+import io.trireme.config.ArchiveUrl;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.feature.Feature;
 import io.trireme.config.loop.FeatureLoops;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -101,7 +103,7 @@ public final class VolumeProtection implements Feature {
 
     private Duration lead() throws IOException, InterruptedException {
         if (isLeader() && state.isOn()) {
-            boolean hadBucket = bucket.isSet();
+            Optional<ArchiveUrl> url = parts.archive().findUrl();
             ApiClient client = parts.admin().get();
             var steps =
                     new TaskSteps(
@@ -120,7 +122,7 @@ public final class VolumeProtection implements Feature {
                     maintenance;
                     var keeper = new VolumeKeeper(steps, events, maintenance)) {
                 maintenance.start();
-                keeper.runWhile(() -> isLeader() && bucket.isSet() == hadBucket);
+                keeper.runWhile(() -> isLeader() && url.equals(parts.archive().findUrl()));
             }
         }
         return LEADER_POLL;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.config.pki.EncryptionKey;
 import io.trireme.protection.backup.BackupDirectory;
+import io.trireme.protection.backup.FullCopies;
 import io.trireme.protection.encryption.Rotations;
 import io.trireme.store.Backup;
 import io.trireme.store.Bytes;
@@ -363,11 +364,9 @@ final class LocalArchiveTest {
             files.recover();
             var fulls =
                     new FullBackups(
-                            server.config,
-                            server.store,
+                            new FullCopies(server.config, server.store, _ -> server.freeBytes),
                             files,
-                            server.clock,
-                            _ -> server.freeBytes);
+                            server.clock);
             for (int i = 1; i <= 8; i++) {
                 assertFalse(fulls.isDue());
                 archiveNewKey(server, files, i);
@@ -385,11 +384,9 @@ final class LocalArchiveTest {
             files.recover();
             var fulls =
                     new FullBackups(
-                            server.config,
-                            server.store,
+                            new FullCopies(server.config, server.store, _ -> server.freeBytes),
                             files,
-                            server.clock,
-                            _ -> server.freeBytes);
+                            server.clock);
             for (int i = 1; i <= 6; i++) {
                 archiveNewKey(server, files, i);
             }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.common.reflect.Reflection;
 
+import io.trireme.config.ArchiveUrl;
 import io.trireme.config.pki.RecoveryKey;
 import io.trireme.store.Store;
 import io.trireme.store.StoreStatus;
@@ -32,6 +33,31 @@ final class UploadFailureTest {
 
     UploadFailureTest(@TempDir Path root) {
         site = new TestSite(root);
+    }
+
+    @Test
+    void anotherUrlGetsAWholeArchiveAndTheFormerKeepsItsOwn(@TempDir Path elsewhere)
+            throws Exception {
+        var other = new TestSite(elsewhere);
+        try (var server = site.server("a", new InMemoryStore()).start()) {
+            TestSite.upload(server, "before");
+
+            server.archive.useUrl(
+                    Optional.of(
+                            new ArchiveUrl.Directory(Files.createDirectory(other.directory()))));
+            TestSite.upload(server, "after");
+
+            assertEquals("before", site.restore(TestSite.LATEST, server.key()));
+            assertEquals("after", other.restore(TestSite.LATEST, server.key()));
+
+            server.archive.useUrl(Optional.empty());
+            assertEquals(Optional.empty(), server.archive.status().offSite());
+
+            server.archive.useUrl(Optional.of(new ArchiveUrl.Directory(site.directory())));
+            TestSite.upload(server, "back");
+            assertEquals("back", site.restore(TestSite.LATEST, server.key()));
+            assertEquals("after", other.restore(TestSite.LATEST, server.key()));
+        }
     }
 
     private static Store member(Store store, String name, AtomicReference<String> leader) {
