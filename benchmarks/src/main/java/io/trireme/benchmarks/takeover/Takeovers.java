@@ -6,6 +6,7 @@ import io.trireme.benchmarks.load.BadArgumentException;
 import io.trireme.chaostests.cluster.ClusterState;
 import io.trireme.chaostests.cluster.RunningCluster;
 import io.trireme.chaostests.cluster.TriremeScript;
+import io.trireme.node.task.Deadline;
 
 import java.io.IOException;
 import java.io.PrintStream;
@@ -29,9 +30,14 @@ public final class Takeovers {
 
     private final RunningCluster cluster;
     private final Build build;
+    private final Duration age;
     private final PrintStream out;
 
-    private Takeovers(RunningCluster cluster, Build build, PrintStream out) {
+    /** Before it, the server that was started last is too young for the next loss. */
+    private Deadline aged = Deadline.now();
+
+    private Takeovers(RunningCluster cluster, Build build, Duration age, PrintStream out) {
+        this.age = age;
         this.build = build;
         this.cluster = cluster;
         this.out = out;
@@ -102,7 +108,7 @@ public final class Takeovers {
                         arguments,
                         Map.of(
                                 "kills", "50", "stops", "20", "pauses", "10", "against", "",
-                                "rounds", "1"));
+                                "rounds", "1", "age", "0"));
         var counts = new EnumMap<Loss, Integer>(Loss.class);
         counts.put(Loss.KILLED, given.countOrNone("kills"));
         counts.put(Loss.STOPPED, given.countOrNone("stops"));
@@ -112,6 +118,7 @@ public final class Takeovers {
         if (!against.isEmpty()) {
             builds.add(Build.of(against));
         }
+        var age = Duration.ofSeconds(given.countOrNone("age"));
         var out = System.out;
         out.println("Machine: " + Machine.describe() + "\n");
         for (int round = 0; round < given.count("rounds"); round++) {
@@ -119,7 +126,7 @@ public final class Takeovers {
             for (Build build : round % 2 == 0 ? builds : builds.reversed()) {
                 Path directory = Files.createTempDirectory("trireme-cluster-");
                 try (var cluster = RunningCluster.up(build.script(), directory, 3, 0, "hollow")) {
-                    new Takeovers(cluster, build, out).measure(counts);
+                    new Takeovers(cluster, build, age, out).measure(counts);
                 }
             }
         }
@@ -149,6 +156,7 @@ public final class Takeovers {
         double wrote;
         try (var watch = SuccessorWatch.open(cluster, other)) {
             watch.awaitWork(LIMIT);
+            Thread.sleep(aged.left());
             long lost = System.nanoTime();
             switch (loss) {
                 case KILLED -> process.destroyForcibly();
@@ -173,6 +181,7 @@ public final class Takeovers {
             cluster.resume(leader);
         } else {
             process.onExit().join();
+            aged = Deadline.in(age);
             cluster.restart();
         }
         return wrote;
