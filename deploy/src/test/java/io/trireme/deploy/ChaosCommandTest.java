@@ -107,9 +107,10 @@ final class ChaosCommandTest {
     }
 
     @Test
-    void previewOfALifePausesAgentsOnlyWithRealNodes() {
+    void previewOfALifeHasAgentsAndVolumesOnlyWithRealNodes() {
         assertEquals(0, trireme.run("chaos", "life", "--dry-run", "--seed=1", "--minutes=60"));
         assertFalse(trireme.out.toString().contains("pause-agent"));
+        assertFalse(trireme.out.toString().contains("volume-"));
         assertEquals(
                 0,
                 trireme.run(
@@ -120,5 +121,6 @@ final class ChaosCommandTest {
                         "--minutes=60",
                         "--runtime=containerd"));
         assertTrue(trireme.out.toString().contains("pause-agent"));
+        assertTrue(trireme.out.toString().contains("volume-move"));
     }
 }

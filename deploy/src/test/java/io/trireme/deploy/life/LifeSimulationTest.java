@@ -32,12 +32,17 @@ import java.util.regex.Pattern;
 final class LifeSimulationTest {
     /** The simulated machines have no agents. */
     @Test
-    void onlyThePairsWithAPausedAgentAreImpossible() {
+    void onlyThePairsThatNeedAnAgentAreImpossible() {
         List<StepType> types = Life.stepTypes();
         long operations = types.stream().filter(StepType::isOperation).count();
 
         assertEquals(
-                List.of(StepTypes.PAUSE_AGENT),
+                List.of(
+                        StepTypes.VOLUME_BACKUP,
+                        StepTypes.VOLUME_MOVE,
+                        StepTypes.VOLUME_RESTORE,
+                        StepTypes.VOLUME_LOST,
+                        StepTypes.PAUSE_AGENT),
                 StepTypes.ALL.stream().filter(type -> !types.contains(type)).toList());
         assertEquals(operations * (types.size() - operations), Pair.among(types).size());
     }

@@ -53,9 +53,11 @@ public final class Checker {
                         "status", "The status reported whatever did not hold", Checker::silences));
     }
 
-    /** Adds a feature's own invariant. */
+    /** Adds a feature's own invariant, which several of its steps may share. */
     public synchronized void register(Invariant invariant) {
-        invariants.add(invariant);
+        if (!invariants.contains(invariant)) {
+            invariants.add(invariant);
+        }
     }
 
     /** The invariants for a report, which has the idle levels only once they were measured. */

@@ -19,6 +19,9 @@ public final class StepTypes {
     private static final Claim BUCKET = new Claim("a bucket fails in one way at a time");
     private static final Claim TERMINAL = new Claim("both change how the command is typed");
 
+    private static final Claim VOLUME = new Claim("a volume has one task at a time");
+    private static final Claim AGENT = new Claim("both stop an agent");
+
     public static final StepType RESTART = operation("restart", CLUSTER, COORDINATOR);
     public static final StepType SETTINGS = operation("settings", CLUSTER, COORDINATOR);
     public static final StepType UPGRADE =
@@ -42,9 +45,14 @@ public final class StepTypes {
     public static final StepType UNDELETE = operation("undelete", CLUSTER);
     public static final StepType RESTORE = operation("restore", CLUSTER, COORDINATOR);
     public static final StepType RECOVER = operation("recover", ONE, COORDINATOR).withServersMin(3);
+    public static final StepType VOLUME_BACKUP = operation("volume-backup", CLUSTER, VOLUME);
+    public static final StepType VOLUME_MOVE = operation("volume-move", CLUSTER, VOLUME);
+    public static final StepType VOLUME_RESTORE = operation("volume-restore", CLUSTER, VOLUME);
+    public static final StepType VOLUME_LOST = operation("volume-lost", CLUSTER, VOLUME, AGENT);
+
     public static final StepType KILL = fault("kill", MANY);
     public static final StepType PAUSE = fault("pause", ONE);
-    public static final StepType PAUSE_AGENT = fault("pause-agent", CLUSTER);
+    public static final StepType PAUSE_AGENT = fault("pause-agent", CLUSTER, AGENT);
     public static final StepType PARTITION = fault("partition", ONE).withServersMin(3);
     public static final StepType DISK_SLOW = fault("disk-slow", ONE, DISK);
     public static final StepType DISK_FULL = fault("disk-full", ONE, DISK);
@@ -82,6 +90,10 @@ public final class StepTypes {
                     UNDELETE,
                     RESTORE,
                     RECOVER,
+                    VOLUME_BACKUP,
+                    VOLUME_MOVE,
+                    VOLUME_RESTORE,
+                    VOLUME_LOST,
                     KILL,
                     PAUSE,
                     PAUSE_AGENT,
@@ -100,6 +112,9 @@ public final class StepTypes {
                     MACHINE_OFF,
                     COMMAND_INTERRUPTED,
                     COMMAND_TWICE);
+
+    public static final List<StepType> OF_VOLUMES =
+            List.of(VOLUME_BACKUP, VOLUME_MOVE, VOLUME_RESTORE, VOLUME_LOST);
 
     private StepTypes() {}
 

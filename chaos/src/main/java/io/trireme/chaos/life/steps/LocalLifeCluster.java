@@ -16,17 +16,27 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** The cluster of a life on this machine, with every step. */
 public final class LocalLifeCluster implements LifeCluster {
     private final Site site;
     private final AgentLoss agentLoss;
+    private final VolumeWriter volumeWriter;
+    private final Optional<String> volumesNeed;
     private final List<Step> steps = new ArrayList<>();
 
     private LocalLifeCluster(Site site, Options options) {
         this.site = site;
         this.agentLoss = new AgentLoss(site);
+        this.volumeWriter = new VolumeWriter(site);
+        this.volumesNeed =
+                agentLoss
+                        .needs()
+                        .or(() -> options.upgradeFrom().map(_ -> "a life without --upgrade-from"));
+        StepTypes.OF_VOLUMES.forEach(
+                type -> steps.add(new VolumeStep(site, type, volumeWriter, volumesNeed)));
         var rotationBegun = new AtomicReference<>(Duration.ZERO);
         steps.addAll(
                 List.of(
@@ -82,6 +92,9 @@ public final class LocalLifeCluster implements LifeCluster {
         if (options.realNodes()) {
             cluster.agentLoss.deploy(Duration.ofSeconds(options.seed() % 2 == 0 ? 0 : 2));
         }
+        if (cluster.volumesNeed.isEmpty()) {
+            cluster.volumeWriter.deploy();
+        }
         return cluster;
     }
 
@@ -95,6 +108,9 @@ public final class LocalLifeCluster implements LifeCluster {
         new Administrator(site, context).heal();
         if (agentLoss.needs().isEmpty()) {
             context.observe(agentLoss.awaitWrites());
+        }
+        if (volumesNeed.isEmpty()) {
+            volumeWriter.check(context);
         }
     }
 

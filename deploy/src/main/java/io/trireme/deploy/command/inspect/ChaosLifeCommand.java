@@ -155,6 +155,9 @@ public final class ChaosLifeCommand implements Callable<Integer> {
         if (!options.cluster().realNodes()) {
             steps.remove(StepTypes.PAUSE_AGENT);
         }
+        if (!options.cluster().realNodes() || options.cluster().upgradeFrom().isPresent()) {
+            steps.removeAll(StepTypes.OF_VOLUMES);
+        }
         return Planner.plan(
                 options.cluster().seed(),
                 options.cluster().servers(),
