@@ -56,6 +56,7 @@ public final class Archive implements AutoCloseable {
     private final ArchiveParts parts;
     private final AtomicLong uploadGaps = new AtomicLong();
     private volatile Optional<Uploader> uploader;
+    private boolean closed;
 
     /** Known once the follower has looked; the status must not wait for a disk. */
     private volatile boolean writable = true;
@@ -146,13 +147,16 @@ public final class Archive implements AutoCloseable {
         return new LocalHistory(files, this::awaitCurrent, encryption::pastKeys);
     }
 
-    /** Whether {@link #useUrl} has any effect. */
+    /** Whether this server keeps an archive, which {@link #useUrl} needs. */
     public boolean isOn() {
         return config.backups().archive().isOn();
     }
 
-    /** Ends the present uploads, and begins those to a URL. For one thread. */
-    public void useUrl(Optional<ArchiveUrl> url) {
+    /** Ends the present uploads, and begins those to a URL. */
+    public synchronized void useUrl(Optional<ArchiveUrl> url) {
+        if (closed) {
+            return;
+        }
         uploader.ifPresent(Uploader::close);
         uploader = url.map(this::newUploader);
         uploader.ifPresent(Uploader::start);
@@ -327,7 +331,8 @@ public final class Archive implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        closed = true;
         uploader.ifPresent(Uploader::close);
         maintenance.close();
         following.close();

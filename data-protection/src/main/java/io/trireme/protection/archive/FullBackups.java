@@ -95,7 +95,7 @@ final class FullBackups {
         try (var file = NewFile.begin(files.directory().resolve("full"))) {
             // Without a quorum this fails before the work is done.
             var _ = store.currentRevision();
-            expire(store.space().inUseBytes());
+            requireRoom(store.space().inUseBytes());
             var taken = new AtomicReference<Instant>();
             copies.write(
                     file,

@@ -29,7 +29,12 @@ final class BackupTask {
         PrivateFolder.make(config.backups().directory());
         directory.deleteUnfinished();
         try (var file = NewFile.begin(directory.file(now))) {
-            copies.write(file, (backup, out) -> backup.content().transferTo(out));
+            copies.write(
+                    file,
+                    (backup, out) -> {
+                        copies.requireFree(config.backups().directory(), backup.sizeBytes());
+                        backup.content().transferTo(out);
+                    });
             // A server that is cut off must not replace good backups with copies of a stale state.
             if (!BackupReader.verify(file.part()).origin().confirmed()) {
                 throw new IOException("no quorum confirmed that this server's data is current");

@@ -34,7 +34,6 @@ public record FullCopies(ServerConfig config, Store store, FreeSpace free) {
         // The store first writes a temporary copy to its own disk.
         requireFree(config.dataDir(), store.space().inUseBytes());
         try (Backup backup = store.backup()) {
-            requireFree(file.target().getParent(), backup.sizeBytes());
             file.write(out -> encoding.write(backup, out));
         }
     }

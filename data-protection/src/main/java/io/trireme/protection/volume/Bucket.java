@@ -1,5 +1,9 @@
 package io.trireme.protection.volume;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.io.ByteSource;
+
 import io.trireme.config.ArchiveUrl;
 import io.trireme.config.pki.RecoveryKey;
 import io.trireme.config.pki.RecoveryKeys;
@@ -8,22 +12,26 @@ import io.trireme.protection.archive.Archive;
 import io.trireme.protection.archive.FileTree;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** A server's connection to the place of its off-site archive. Any thread may use it. */
 final class Bucket implements AutoCloseable {
+    private static final String TASK = "/task";
+
     private final Supplier<Optional<ArchiveUrl>> url;
     private final Supplier<Optional<Archive.Directories>> directories;
     private final Path pkiDir;
 
-    /** A URL with other credentials adds an entry, because requests may still use the old one. */
+    /** Each change of the URL adds an entry, because requests may still use the old one. */
     private final Map<ArchiveUrl, FileTree> opened = new ConcurrentHashMap<>();
 
     Bucket(
@@ -71,6 +79,23 @@ final class Bucket implements AutoCloseable {
                                         || history.began().filter(copy.time()::isAfter).isEmpty())
                         .toList();
         return new CopyRecords.Listing(all.repositories(), copies, all.deleted());
+    }
+
+    /** Records which task may append to a repository in the present place. */
+    void admit(Repository repository, String task) throws IOException {
+        files().write(repository.path() + TASK, ByteSource.wrap(task.getBytes(UTF_8)));
+    }
+
+    /**
+     * Whether a task has begun in this place. One that went on after {@code archive-url} has moved
+     * would split its files between two places, and damage the repository in both.
+     */
+    static boolean admits(FileTree files, Repository repository, String task) throws IOException {
+        try (var in = files.read(repository.path() + TASK, 0, OptionalLong.empty()).content()) {
+            return new String(in.readAllBytes(), UTF_8).equals(task);
+        } catch (NoSuchFileException _) {
+            return false;
+        }
     }
 
     CopyRecords records() throws IOException {

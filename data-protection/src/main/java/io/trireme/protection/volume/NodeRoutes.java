@@ -16,6 +16,7 @@ import io.trireme.config.admin.JsonRoute;
 import io.trireme.node.kubelet.volumecopy.VolumeWork;
 import io.trireme.node.kubelet.volumecopy.VolumeWork.Action;
 import io.trireme.node.task.Quota;
+import io.trireme.protection.archive.FileTree;
 import io.trireme.protection.volume.ResticProtocol.Access;
 import io.trireme.protection.volume.VolumeTask.Part;
 import io.trireme.protection.volume.VolumeTask.Phase;
@@ -181,17 +182,26 @@ final class NodeRoutes {
                         .filter(Matcher::matches)
                         .map(Repository::of)
                         .orElseThrow(() -> forbidden("there is no such repository"));
-        Access access =
+        VolumeTask task =
                 state.ownTasks().stream()
-                        .flatMap(task -> findAccess(task, node, repository).stream())
-                        .max(Comparator.naturalOrder())
+                        .filter(one -> findAccess(one, node, repository).isPresent())
+                        .max(
+                                Comparator.comparing(
+                                        one -> findAccess(one, node, repository).orElseThrow()))
                         .orElseThrow(() -> forbidden(node + " has no task for this repository"));
+        Access access = findAccess(task, node, repository).orElseThrow();
         if (!transfers.tryAcquire(node, 1)) {
             throw new ApiStatusException(
                     ApiStatus.tooManyRequests("too many transfers of volumes"));
         }
         try {
-            return new ResticProtocol(bucket.files(), repository, access)
+            FileTree files = bucket.files();
+            if (access == Access.APPEND
+                    && request.method().equals("POST")
+                    && !Bucket.admits(files, repository, task.id())) {
+                throw forbidden("archive-url has changed since the backup began");
+            }
+            return new ResticProtocol(files, repository, access)
                     .handle(
                             request.method(),
                             path.group(path.groupCount()),

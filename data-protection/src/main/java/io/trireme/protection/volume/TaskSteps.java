@@ -71,6 +71,7 @@ record TaskSteps(Inventory inventory, VolumeObjects objects, Bucket bucket, Inst
                             inventory.holderOf(task.node()));
             bucket.restic().create(repository);
             bucket.restic().unlock(repository);
+            bucket.admit(repository, task.id());
             bucket.records().addRepository(repository, part.claimKey());
             parts.add(part.with(repository));
         }

@@ -12,6 +12,7 @@ import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.User;
+import io.trireme.config.ArchiveUrl;
 import io.trireme.config.pki.RecoveryKey;
 import io.trireme.config.pki.RecoveryKeys;
 import io.trireme.node.kubelet.volumecopy.VolumeWork;
@@ -149,6 +150,26 @@ final class RepositoriesIT {
 
     private Set<String> files(Repository repository, String directory) throws IOException {
         return cluster.bucket.files().listBelow(repository.path() + "/" + directory).keySet();
+    }
+
+    @Test
+    void backupCannotGoOnInAnotherPlace() throws Exception {
+        Repository repository = repositoryOf(beginBackup());
+        Path other = Files.createDirectory(root.resolve("other"));
+        try (var moved =
+                new Bucket(
+                        () -> Optional.of(new ArchiveUrl.Directory(other)),
+                        Optional::empty,
+                        root)) {
+            routes = new NodeRoutes(cluster.inventory, moved, cluster.clock);
+            String file = "data/" + Sha256.hex("new");
+
+            assertEquals(403, status("a", "POST", repository, file, "new"));
+            moved.admit(repository, "an earlier task");
+            assertEquals(403, status("a", "POST", repository, file, "new"));
+
+            assertEquals(Set.of("task"), moved.files().listBelow(repository.path() + "/").keySet());
+        }
     }
 
     @Test

@@ -128,17 +128,21 @@ final class VolumeWriter {
         if (goingBack) {
             return;
         }
-        var before = new AtomicReference<String>();
-        Retries.require(() -> before.set(podUid()));
         var stored = new ArrayList<String>();
+        // The log of a long life's pod may be rotated before it is read.
         Retries.require(() -> {
-            if (podUid().equals(before.get())) {
-                writer().deletePod();
-                throw new IOException("the volume's pod is not replaced");
-            }
-            stored.addAll(
-                    writer().findStoredRecords()
-                            .orElseThrow(() -> new IOException("the pod lists no records")));
+            String before = podUid();
+            writer().deletePod();
+            Retries.require(
+                    Duration.ofMinutes(1),
+                    () -> {
+                        Retries.expect(
+                                !podUid().equals(before), "the volume's pod is not replaced");
+                        stored.addAll(
+                                writer().findStoredRecords()
+                                        .orElseThrow(
+                                                () -> new IOException("the pod lists no records")));
+                    });
         });
         var findings = new ArrayList<>(new VolumeRecords(required, stored).findings());
         stored.stream()
