@@ -18,6 +18,9 @@ final class Minio implements AutoCloseable {
     private static final String USER = "trireme";
     private static final String PASSWORD = "only-for-this-test";
 
+    private static final String CREDENTIALS_ON_MACHINES = "/etc/s3-credentials";
+    private static final String CA_ON_MACHINES = "/etc/s3-ca.crt";
+
     private final Programs network;
     private final Path root;
     private final String address;
@@ -70,6 +73,17 @@ final class Minio implements AutoCloseable {
     String url(Path credentials, Path ca) {
         return "s3://backups/prod?endpoint=https://%s&credentials=%s&ca=%s"
                 .formatted(address, credentials, ca);
+    }
+
+    /** The URL for the machines that have got its files by {@link #provide}. */
+    String urlOnMachines() {
+        return url(Path.of(CREDENTIALS_ON_MACHINES), Path.of(CA_ON_MACHINES));
+    }
+
+    void provide(SystemdMachines machines, String machine) throws IOException {
+        Files.write(
+                machines.file(machine, CREDENTIALS_ON_MACHINES), Files.readAllBytes(credentials()));
+        Files.write(machines.file(machine, CA_ON_MACHINES), Files.readAllBytes(ca()));
     }
 
     void start() throws IOException {

@@ -24,29 +24,20 @@ import java.util.concurrent.TimeUnit;
 final class SystemdVolumeRestoreIT {
     private static final List<String> OLD = SystemdMachines.NAMES;
 
-    /** Collects this machine's PostgreSQL with its libraries. */
-    private static final String COLLECT =
-            """
-            mkdir "$0" && cd "$0" && cp -a --parents /usr/lib/postgresql /usr/share/postgresql /usr/share/zoneinfo .
-            ldd /usr/lib/postgresql/*/bin/* /usr/lib/postgresql/*/lib/amcheck.so | grep -o '\\s/lib\\S*' | sort -u |
-              xargs -I {} cp -L --parents {} .
-            chmod -R a+rX .
-            """;
-
     @TempDir private Path directory;
     private SystemdMachines machines;
     private Minio bucket;
+    private Path image;
 
     @Test
     void initRestoreAndTwoJoinsBringBackEveryRowOfTheCopy() throws Exception {
-        Programs.HOST.output("sh", "-ec", COLLECT, directory.resolve("postgresql").toString());
+        image = HostImages.postgresql(directory);
         try (var opened = SystemdMachines.open();
                 var minio = new Minio(opened.onLan(), directory, SystemdMachines.GATEWAY)) {
             machines = opened;
             bucket = minio;
             try {
-                loseEverythingAndRestore(
-                        bucket.url(Path.of("/etc/s3-credentials"), Path.of("/etc/s3-ca.crt")));
+                loseEverythingAndRestore(bucket.urlOnMachines());
             } finally {
                 machines.copyJournals(Path.of("target", "systemd-logs", "volume-restore"));
             }
@@ -57,12 +48,7 @@ final class SystemdVolumeRestoreIT {
         String first = OLD.getFirst();
         create(OLD);
         init(OLD, "--set 'archive-url=" + url + "'");
-        String manifest =
-                Files.readString(Path.of("src/test/resources/add-ons/postgresql-local.yaml"));
-        Files.writeString(
-                machines.file(first, "/root/db.yaml"),
-                manifest.replace("HOST_ROOT", "/opt/postgresql"));
-        succeed(first, "kubectl apply -f /root/db.yaml");
+        succeed(first, "kubectl apply -f /opt/trireme/share/examples/postgresql.yaml");
         awaitRows(
                 first,
                 "create table rows (id int primary key); insert into rows select generate_series(1, 100000);",
@@ -91,25 +77,15 @@ final class SystemdVolumeRestoreIT {
         assertTrue(restored.contains("default/data-postgresql-0 gets its copy"), restored);
         awaitRows("machine-4", "", "100000");
         awaitRows("machine-4", "insert into rows values (0);", "100001");
-        succeed(
-                "machine-4",
-                inPod(
-                        "pg_amcheck -h /tmp -U postgres --install-missing --heapallindexed postgres"));
+        succeed("machine-4", inPod("pg_amcheck --install-missing --heapallindexed postgres"));
         succeed("machine-4", "trireme volume backup data-postgresql-0");
     }
 
     private void create(List<String> names) throws Exception {
         var _ = SystemdInstallIT.install(machines, names);
         for (String machine : names) {
-            Files.write(
-                    machines.file(machine, "/etc/s3-credentials"),
-                    Files.readAllBytes(bucket.credentials()));
-            Files.write(machines.file(machine, "/etc/s3-ca.crt"), Files.readAllBytes(bucket.ca()));
-            Programs.HOST.output(
-                    "cp",
-                    "-a",
-                    directory.resolve("postgresql").toString(),
-                    machines.file(machine, "/opt").toString());
+            bucket.provide(machines, machine);
+            HostImages.provide(machines, machine, image);
         }
     }
 
@@ -123,17 +99,13 @@ final class SystemdVolumeRestoreIT {
     }
 
     private void awaitRows(String machine, String statements, String count) {
-        String query =
-                inPod(
-                        "psql -h /tmp -U postgres -XAtq -c \""
-                                + statements
-                                + " select count(*) from rows\"");
+        String query = inPod("psql -XAtq -c \"" + statements + " select count(*) from rows\"");
         await().atMost(Duration.ofMinutes(5))
                 .untilAsserted(() -> assertEquals(count, succeed(machine, query)));
     }
 
     private static String inPod(String command) {
-        return "kubectl exec postgresql-0 -- sh -c '/usr/lib/postgresql/*/bin/" + command + "'";
+        return "kubectl exec postgresql-0 -- " + command;
     }
 
     private String succeed(String machine, String commandLine)

@@ -44,7 +44,8 @@ final class TraefikIT {
             throws Exception {
         AddOns.require("curl", "Debian");
         var cluster = nodes.cluster();
-        cluster.trireme("image import", buildImage(directory, IMAGE).toString()).requireSuccess();
+        cluster.trireme("image import", HostImages.traefik(directory, IMAGE).toString())
+                .requireSuccess();
         AddOns.certify(directory, "DNS:web.test");
         namespace.kubectl(
                 "create",
@@ -194,42 +195,5 @@ final class TraefikIT {
                 .filter(endpoint -> endpoint.getConditions().getReady())
                 .map(endpoint -> endpoint.getNodeName())
                 .toList();
-    }
-
-    /** An image with conda-forge's Traefik, which needs the host's loader and no library. */
-    static Path buildImage(Path directory, String name) throws IOException, InterruptedException {
-        Path program = Path.of(AddOns.require("traefik", "conda-forge")).toRealPath();
-        Path layer = directory.resolve("layer.tar");
-        Programs.HOST.output(
-                "sh",
-                "-c",
-                "cd / && tar -chf \"$0\" lib*/ld-linux* -C \"$1\" traefik",
-                layer.toString(),
-                program.getParent().toString());
-        Files.writeString(
-                directory.resolve("config.json"),
-                """
-                {"os": "linux", "architecture": "%s", "config": {"Entrypoint": ["/traefik"]},
-                 "rootfs": {"type": "layers", "diff_ids": ["sha256:%s"]}}\
-                """
-                        .formatted(
-                                System.getProperty("os.arch").replace("aarch64", "arm64"),
-                                Programs.HOST.output("sha256sum", layer.toString())
-                                        .split(" ", 2)[0]));
-        Files.writeString(
-                directory.resolve("manifest.json"),
-                "[{\"Config\": \"config.json\", \"RepoTags\": [\"%s\"], \"Layers\": [\"layer.tar\"]}]"
-                        .formatted(name));
-        Path image = directory.resolve("image.tar");
-        Programs.HOST.output(
-                "tar",
-                "-cf",
-                image.toString(),
-                "-C",
-                directory.toString(),
-                "manifest.json",
-                "config.json",
-                "layer.tar");
-        return image;
     }
 }

@@ -33,11 +33,13 @@ final class Tutorial {
         RETURN("Lose a machine", FIRST),
         UPGRADE("Upgrade", FIRST),
         UNDELETE("Undo a deletion", FIRST),
-        BACKUP("Restore from a backup", FIRST),
-        LEAVE("Restore from a backup", EACH),
-        RESTORE("Restore from a backup", FIRST),
-        REJOIN("Restore from a backup", OTHERS),
-        SPREAD("Restore from a backup", FIRST);
+        DATABASE("Back up a database", FIRST),
+        BACKUP("Back up a database", FIRST),
+        LEAVE("Lose everything, and restore it", EACH),
+        RESTORE("Lose everything, and restore it", FIRST),
+        REJOIN("Lose everything, and restore it", OTHERS),
+        ROWS("Lose everything, and restore it", FIRST),
+        SPREAD("Lose everything, and restore it", FIRST);
 
         private final String heading;
         private final String place;
@@ -86,23 +88,39 @@ final class Tutorial {
                                 HEALTHY_AGAIN);
                 case UNDELETE ->
                         Map.of("trireme history", "namespaces +- +shop\n", "curl", RESPONSE);
-                case BACKUP -> Map.of("backup verify", "shop.backup restores");
-                case SPREAD -> Map.of("curl", RESPONSE, "trireme status", HEALTHY_AGAIN);
+                case DATABASE -> Map.of("create table", "SELECT 1000");
+                case BACKUP ->
+                        Map.of(
+                                "volume backup",
+                                "data-postgresql-0: done",
+                                "backup verify",
+                                "(?s) restores.*has a complete copy");
+                case ROWS -> Map.of("select count", " 1000\n", "insert into", "INSERT 0 1");
+                case SPREAD ->
+                        Map.of("curl", RESPONSE, "trireme status", "^Healthy.* HA level 4 of 6");
             };
         }
     }
 
     private final Procedure.Shell shell;
+    private final Map<String, String> values;
     private final Map<String, Procedure> sections = new HashMap<>();
 
-    Tutorial(Procedure.Shell shell) {
+    Tutorial(Procedure.Shell shell, String bucketUrl) {
         this.shell = shell;
+        this.values =
+                Map.of(
+                        "192.0.2.",
+                        SystemdMachines.SUBNET,
+                        "NEW_PACKAGE",
+                        NEW_PACKAGE,
+                        "BUCKET_URL",
+                        bucketUrl);
     }
 
     /** Types the page's next block, with addresses of the machines' subnet. */
     void type(Step step) throws IOException, InterruptedException {
         if (!sections.containsKey(step.heading)) {
-            var values = Map.of("192.0.2.", SystemdMachines.SUBNET, "NEW_PACKAGE", NEW_PACKAGE);
             sections.put(step.heading, new Procedure(shell, PAGE, step.heading, values));
         }
         sections.get(step.heading).on(step.place, step.machines().toArray(String[]::new));

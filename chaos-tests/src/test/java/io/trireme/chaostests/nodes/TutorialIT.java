@@ -35,8 +35,9 @@ import java.util.regex.Pattern;
 
 /**
  * The tutorial's commands on three machines with systemd, with the .deb that {@code -Dinstall.deb}
- * names. The machines reach no registry, so Traefik's image waits in an archive. The newer package
- * is a repacked copy. A run is long, so it continues after a failure as long as it has a cluster.
+ * names. The machines reach no registry, so stand-ins for the images wait in archives. The newer
+ * package is a repacked copy. A run is long, so it continues after a failure as long as it has a
+ * cluster.
  */
 @Tag("systemd")
 @Tag("root")
@@ -51,9 +52,8 @@ final class TutorialIT {
 
     /** The commands that the page tells its reader to repeat. */
     private static final Pattern REPEATABLE =
-            Pattern.compile("(trireme status|kubectl get pods).*");
+            Pattern.compile("(trireme status|kubectl get pods|kubectl exec .*select count).*");
 
-    private final Tutorial tutorial = new Tutorial(this::type);
     private final List<Executable> failures = new ArrayList<>();
 
     /** Each command gets a new shell, which repeats the machine's earlier exports. */
@@ -61,6 +61,8 @@ final class TutorialIT {
 
     @TempDir private Path directory;
     private SystemdMachines machines;
+    private Minio bucket;
+    private Tutorial tutorial;
     private Step step;
 
     @BeforeEach
@@ -70,18 +72,20 @@ final class TutorialIT {
         assertNotNull(deb, "run `./trireme package deb`, and pass its file as -Dinstall.deb");
         Path debian = SystemdMachines.requireDebian();
         assertTrue(Files.exists(debian.resolve("usr/bin/curl")), debian + " lacks curl; delete it");
-        Path traefik = TraefikIT.buildImage(directory, IngressAddon.DEFAULT_IMAGE);
+        Path traefik = HostImages.traefik(directory, IngressAddon.DEFAULT_IMAGE);
+        Path postgresql = HostImages.postgresql(directory);
         Path next = new DebVariants(Path.of(deb), directory).next();
         machines = SystemdMachines.open();
+        bucket = new Minio(machines.onLan(), directory, SystemdMachines.GATEWAY);
+        tutorial = new Tutorial(this::type, bucket.urlOnMachines());
         SystemdInstallIT.atOnce(
                 NAMES,
                 machine -> {
                     machines.create(machine, debian);
                     Files.copy(Path.of(deb), machines.file(machine, "/root/trireme_test.deb"));
-                    Path images =
-                            Files.createDirectories(
-                                    machines.file(machine, "/var/lib/trireme-images"));
-                    Files.createLink(images.resolve("traefik.tar"), traefik);
+                    HostImages.provide(machines, machine, traefik);
+                    HostImages.provide(machines, machine, postgresql);
+                    bucket.provide(machines, machine);
                 });
         Files.move(next, machines.file(FIRST, Tutorial.NEW_PACKAGE));
     }
@@ -89,7 +93,8 @@ final class TutorialIT {
     @AfterEach
     void powerOff() throws Exception {
         if (machines != null) {
-            try (var running = machines) {
+            try (var running = machines;
+                    var _ = bucket) {
                 running.copyJournals(LOGS);
             }
         }
@@ -143,7 +148,6 @@ final class TutorialIT {
             case BACKUP -> {
                 succeed(FIRST, "cp $KUBECONFIG /root/old.kubeconfig");
                 tutorial.type(step);
-                succeed(FIRST, "test -s /root/shop.backup.secrets");
             }
             case LEAVE -> {
                 tutorial.type(step);
@@ -156,7 +160,8 @@ final class TutorialIT {
                 succeed(FIRST, "kubectl --kubeconfig=/root/old.kubeconfig get -n shop ingress web");
                 requireServedOutside();
             }
-            case INIT, JOIN, CHECK, EXPLAIN, UNDELETE, RESTORE, REJOIN -> tutorial.type(step);
+            case INIT, JOIN, CHECK, EXPLAIN, UNDELETE, DATABASE, RESTORE, REJOIN, ROWS ->
+                    tutorial.type(step);
         }
     }
 

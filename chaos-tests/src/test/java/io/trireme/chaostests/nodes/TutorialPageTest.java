@@ -18,10 +18,12 @@ final class TutorialPageTest {
     void stepsTypeEveryCommandOfThePage() throws Exception {
         var typed = new ArrayList<String>();
         var tutorial =
-                new Tutorial((_, command) -> {
-                    typed.add(command);
-                    return new Result(List.of(command), 0, "trireme join ADDRESS", "");
-                });
+                new Tutorial(
+                        (_, command) -> {
+                            typed.add(command);
+                            return new Result(List.of(command), 0, "trireme join ADDRESS", "");
+                        },
+                        "s3://bucket");
         long commands = 0;
 
         for (Step step : Step.values()) {
