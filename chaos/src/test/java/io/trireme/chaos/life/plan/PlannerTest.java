@@ -27,7 +27,9 @@ final class PlannerTest {
     @Test
     void shortLivesTogetherPlanEveryPair() {
         var met = new PairMatrix();
-        for (int seed = 0; seed < 30; seed++) {
+        // One life of five rounds for every ten pairs.
+        int lives = Math.ceilDiv(Pair.among(STEPS).size(), 10);
+        for (int seed = 0; seed < lives; seed++) {
             for (Round round : Planner.plan(seed, 3, STEPS, met, 5).rounds()) {
                 Pair.among(round.types()).forEach(pair -> met.add(pair, 1));
             }
