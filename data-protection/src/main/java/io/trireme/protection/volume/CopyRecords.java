@@ -114,6 +114,29 @@ public record CopyRecords(FileTree files) {
         write(path(copy), claim);
     }
 
+    /**
+     * Adds a volume's newest copy. A wrong clock has dated any copy that seems newer, which a
+     * restore would prefer, so those are dated just before it. An interrupted call can be repeated.
+     */
+    void addNewest(Copy copy, String claim) throws IOException {
+        List<Copy> misdated =
+                list(copy.repository().archive(), copy.repository().volume()).copies().stream()
+                        .filter(other -> other.time().isAfter(copy.time()))
+                        .toList();
+        int millisBefore = misdated.size();
+        for (Copy other : misdated) {
+            add(
+                    new Copy(
+                            other.repository(),
+                            copy.time().minusMillis(millisBefore--),
+                            other.snapshot(),
+                            other.sizeBytes()),
+                    claim);
+            remove(other);
+        }
+        add(copy, claim);
+    }
+
     void remove(Copy copy) throws IOException {
         files.delete(path(copy));
     }

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Schedules, requests and problems. The claim {@code data} is on node {@code a}. */
 final class VolumePlansTest {
@@ -80,6 +81,23 @@ final class VolumePlansTest {
                 .stream()
                 .map(problem -> problem.id() + ": " + problem.command())
                 .toList();
+    }
+
+    @Test
+    void newCopyIsTheNewestWhateverAWrongClockHasDated() throws IOException {
+        Copy early = cluster.record("data", START);
+        Copy ahead = cluster.record("data", START.plusSeconds(7200));
+        Copy further = cluster.record("data", START.plusSeconds(7300));
+        var last = new Copy(early.repository(), START.plusSeconds(60), "f".repeat(64), 1);
+
+        cluster.bucket.records().addNewest(last, "data");
+        cluster.bucket.records().addNewest(last, "data");
+
+        List<Copy> copies = cluster.bucket.list().copies();
+        assertEquals(
+                Stream.of(early, ahead, further, last).map(Copy::snapshot).toList(),
+                copies.stream().map(Copy::snapshot).toList());
+        assertEquals(List.of(early, last), List.of(copies.getFirst(), copies.getLast()));
     }
 
     @Test
