@@ -80,6 +80,15 @@ final class KubernetesEndpoints implements Work {
         advertised = wanted && config.endpoint().address().isPresent();
     }
 
+    /** Whether this server is an endpoint, and pods could use another instead. */
+    boolean isOneOfSeveral() {
+        return advertised
+                && slices.cache()
+                        .find(slices.path(NAMESPACE, NAME))
+                        .filter(slice -> StoredObject.of(slice).tree().path("endpoints").size() > 1)
+                        .isPresent();
+    }
+
     /** As {@link ResourceApi#excludeEndpoints}; takes effect in the next round. */
     void exclude(Set<String> servers) {
         excluded = Set.copyOf(servers);

@@ -43,6 +43,10 @@ final class ServerMaintenance implements AutoCloseable {
     private static final Duration ROUND_PAUSE = Duration.ofSeconds(5);
 
     private static final Duration WITHDRAWAL_MAX = Duration.ofSeconds(4);
+
+    /** The time that nodes get to stop sending connections to a server that has withdrawn. */
+    private static final Duration PROXY_LAG = Duration.ofSeconds(1);
+
     private static final Work NOTHING_FIRST = () -> {};
 
     private final Parts parts;
@@ -230,11 +234,14 @@ final class ServerMaintenance implements AutoCloseable {
         endpoints.advertise(true);
         own.wake();
         return () -> {
+            boolean shared = endpoints.isOneOfSeveral();
             endpoints.advertise(false);
             if (!roundNow(WITHDRAWAL_MAX)) {
                 log.atWarn()
                         .addKeyValue("limit", WITHDRAWAL_MAX)
                         .log("endpoint was not removed in time; it will expire");
+            } else if (shared) {
+                Thread.sleep(PROXY_LAG);
             }
         };
     }

@@ -39,6 +39,7 @@ import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Overcommit;
 import io.trireme.node.linux.SocketNamespace;
+import io.trireme.node.liveness.ApiServerLiveness;
 import io.trireme.node.liveness.PeerLiveness;
 import io.trireme.node.loadbalancer.ServiceAnnouncer;
 import io.trireme.node.network.CniConfig;
@@ -217,6 +218,7 @@ public final class Agent implements AutoCloseable {
             proxy.watch(kernel);
             networkParts.add(proxy.health());
             suspectListeners.add(proxy::avoidNodes);
+            add(ApiServerLiveness.open(node, cluster.trust()::cas, proxy::avoidApiServers));
             if (config.runs(AgentConfig.Part.LOAD_BALANCER)) {
                 add(ServiceAnnouncer.open(node, proxy::isForwarding)).watch(kernel);
             }

@@ -16,7 +16,6 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -29,6 +28,7 @@ final class PortEndpoints {
     private record Entry(
             Backend backend,
             String node,
+            boolean suspected,
             boolean ready,
             boolean serving,
             boolean terminating,
@@ -56,10 +56,12 @@ final class PortEndpoints {
         }
     }
 
+    /** Leaves out the suspected endpoints, unless none of the others could take the traffic. */
     static PortEndpoints of(
             List<EndpointSlice> slices,
             Selector selector,
             LocalNode node,
+            Suspects suspects,
             Consumer<String> problems) {
         var entries = new ArrayList<Entry>();
         for (EndpointSlice slice : slices) {
@@ -76,21 +78,19 @@ final class PortEndpoints {
                         IpPrefix.parseAddress(text)
                                 .filter(parsed -> IpFamily.of(parsed) == selector.family());
                 if (address.isPresent()) {
-                    entries.add(entry(new Backend(address.get(), port.get().getPort()), endpoint));
+                    entries.add(
+                            entry(
+                                    new Backend(address.get(), port.get().getPort()),
+                                    endpoint,
+                                    suspects));
                 } else {
                     problems.accept("invalid endpoint address \"" + text + "\"");
                 }
             }
         }
-        return new PortEndpoints(node, entries);
-    }
-
-    /** The endpoints on other nodes than these, or all if none of them could take the traffic. */
-    PortEndpoints avoiding(Set<String> nodes) {
-        List<Entry> others = entries.stream().filter(e -> !nodes.contains(e.node())).toList();
-        return others.stream().anyMatch(entry -> entry.ready() || entry.draining())
-                ? new PortEndpoints(node, others)
-                : this;
+        List<Entry> others = entries.stream().filter(entry -> !entry.suspected()).toList();
+        boolean usable = others.stream().anyMatch(entry -> entry.ready() || entry.draining());
+        return new PortEndpoints(node, usable ? others : entries);
     }
 
     /** The backends for the traffic policy Cluster. */
@@ -141,12 +141,14 @@ final class PortEndpoints {
         return entries.stream().filter(filter).map(Entry::backend).sorted().distinct().toList();
     }
 
-    private static Entry entry(Backend backend, Endpoint endpoint) {
+    private static Entry entry(Backend backend, Endpoint endpoint, Suspects suspects) {
+        String node = requireNonNullElse(endpoint.getNodeName(), "");
         var conditions = requireNonNullElse(endpoint.getConditions(), new EndpointConditions());
         var hints = requireNonNullElse(endpoint.getHints(), new EndpointHints());
         return new Entry(
                 backend,
-                requireNonNullElse(endpoint.getNodeName(), ""),
+                node,
+                suspects.nodes().contains(node) || suspects.addresses().contains(backend.address()),
                 requireNonNullElse(conditions.getReady(), true),
                 requireNonNullElse(conditions.getServing(), true),
                 requireNonNullElse(conditions.getTerminating(), false),

@@ -2,9 +2,10 @@ package io.trireme.node.proxy;
 
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.trireme.api.names.NodeAgentNames;
-import io.trireme.node.linux.IpPrefix;
+import io.trireme.node.ApiEndpoints;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -17,25 +18,19 @@ import java.util.stream.Stream;
  * @param servers the addresses and ports of the servers and of the API's virtual IP
  * @param isNode whether an address is a node's
  */
-record ReservedFrontends(ProxyConfig config, Set<Listener> servers, Predicate<InetAddress> isNode) {
-    record Listener(InetAddress address, int port) {}
+record ReservedFrontends(
+        ProxyConfig config, Set<InetSocketAddress> servers, Predicate<InetAddress> isNode) {
 
     /** The listeners that the EndpointSlice of the Service {@code kubernetes} names. */
-    static Set<Listener> serversIn(EndpointSlice slice) {
-        var listeners = new HashSet<Listener>();
-        for (var endpoint : PortEndpoints.orEmpty(slice.getEndpoints())) {
-            for (var port : PortEndpoints.orEmpty(slice.getPorts())) {
-                PortEndpoints.orEmpty(endpoint.getAddresses())
-                        .forEach(text -> find(text, "" + port.getPort()).ifPresent(listeners::add));
-            }
-        }
+    static Set<InetSocketAddress> serversIn(EndpointSlice slice) {
+        var listeners = new HashSet<>(ApiEndpoints.in(slice));
         Optional.ofNullable(slice.getMetadata().getAnnotations())
                 .map(all -> all.get(NodeAgentNames.SERVER_PORTS_ANNOTATION))
                 .stream()
                 .flatMap(text -> Stream.of(text.split(",")))
                 .map(entry -> entry.split("/", 2))
                 .filter(parts -> parts.length == 2)
-                .forEach(parts -> find(parts[0], parts[1]).ifPresent(listeners::add));
+                .forEach(parts -> ApiEndpoints.find(parts[0], parts[1]).ifPresent(listeners::add));
         return listeners;
     }
 
@@ -52,13 +47,7 @@ record ReservedFrontends(ProxyConfig config, Set<Listener> servers, Predicate<In
                     && (config.servesDns() || !clusterIp);
         }
         return !clusterIp
-                && (servers.contains(new Listener(address, frontend.port()))
+                && (servers.contains(new InetSocketAddress(address, frontend.port()))
                         || (config.agentPorts().contains(frontend.port()) && isNode.test(address)));
-    }
-
-    private static Optional<Listener> find(String address, String port) {
-        return IpPrefix.parseAddress(address)
-                .filter(_ -> port.matches("[0-9]{1,5}"))
-                .map(ip -> new Listener(ip, Integer.parseInt(port)));
     }
 }

@@ -20,6 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -62,24 +63,42 @@ final class ServiceChanges {
     private final Map<ObjectKey, Instant> triggerTimes = new ConcurrentHashMap<>();
     private final Semaphore wakeUp = new Semaphore(0);
     private volatile Set<String> suspects = Set.of();
+    private volatile FailingServers failingServers = FailingServers.NONE;
 
     private final AtomicBoolean nodeAddressesChanged = new AtomicBoolean();
 
     /** The servers' listeners that the plans leave alone. Used by the proxy's thread only. */
-    private Set<ReservedFrontends.Listener> servers = Set.of();
+    private Set<InetSocketAddress> servers = Set.of();
 
     /** The suspects that the plans avoid. Used by the proxy's thread only. */
     private Set<String> avoided = Set.of();
 
+    /** The API servers that the plans avoid. Used by the proxy's thread only. */
+    private FailingServers avoidedServers = FailingServers.NONE;
+
+    private record FailingServers(Set<InetAddress> all, Set<InetAddress> silent) {
+        static final FailingServers NONE = new FailingServers(Set.of(), Set.of());
+    }
+
     /**
      * The plans of some Services, and when the control plane saw the causes of their changes.
      *
-     * @param lost the addresses of the endpoints on nodes that have just become suspects
+     * @param lost the addresses of the endpoints that have just become suspects
+     * @param silent the addresses of the API servers that have just gone silent
      */
     record Batch(
             SortedMap<ObjectKey, ServicePlan> plans,
             List<Instant> triggerTimes,
-            Set<InetAddress> lost) {}
+            Set<InetAddress> lost,
+            Set<InetAddress> silent) {
+        /** The frontends of the Service {@code kubernetes}, if its plan is among these. */
+        List<Frontend> apiFrontends() {
+            return plans.getOrDefault(API_SERVERS, ServicePlan.NONE).frontends().stream()
+                    .filter(FrontendPlan::clusterIp)
+                    .map(FrontendPlan::frontend)
+                    .toList();
+        }
+    }
 
     ServiceChanges(NodeContext context, ProxyConfig config) {
         this.context = context;
@@ -138,6 +157,12 @@ final class ServiceChanges {
         wake();
     }
 
+    /** Any thread may call it. */
+    void avoidApiServers(Set<InetAddress> all, Set<InetAddress> silent) {
+        failingServers = new FailingServers(all, silent);
+        wake();
+    }
+
     /** Empty while the Node does not exist. */
     Optional<LocalNode> findLocalNode() {
         return nodes.find(ObjectKey.clusterScoped(nodeName))
@@ -164,8 +189,9 @@ final class ServiceChanges {
     }
 
     Batch takeChanged(LocalNode node) {
-        var batch = new Batch(new TreeMap<>(), new ArrayList<>(), new HashSet<>());
+        var batch = new Batch(new TreeMap<>(), new ArrayList<>(), new HashSet<>(), new HashSet<>());
         followSuspects(batch.lost());
+        followApiServers(batch);
         followReserved();
         for (ObjectKey key : List.copyOf(changed)) {
             // The key is removed before the cache is read, so a later change is not missed.
@@ -194,6 +220,16 @@ final class ServiceChanges {
                     }
                 }
             }
+        }
+    }
+
+    private void followApiServers(Batch batch) {
+        FailingServers current = failingServers;
+        if (!current.equals(avoidedServers)) {
+            batch.lost().addAll(Sets.difference(current.all(), avoidedServers.all()));
+            batch.silent().addAll(Sets.difference(current.silent(), avoidedServers.silent()));
+            avoidedServers = current;
+            changed.add(API_SERVERS);
         }
     }
 
@@ -245,6 +281,8 @@ final class ServiceChanges {
     }
 
     private ServicePlan plan(ObjectKey key, LocalNode node) {
+        var suspected =
+                new Suspects(avoided, key.equals(API_SERVERS) ? avoidedServers.all() : Set.of());
         try {
             ServicePlan plan =
                     services.find(key)
@@ -255,7 +293,7 @@ final class ServiceChanges {
                                                     service,
                                                     slices.byIndex(BY_SERVICE, key.toString()),
                                                     node,
-                                                    avoided)))
+                                                    suspected)))
                             .orElse(ServicePlan.NONE);
             if (!plan.problems().isEmpty()) {
                 log.atWarn()

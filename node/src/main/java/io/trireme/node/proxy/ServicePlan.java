@@ -49,12 +49,12 @@ record ServicePlan(
     record HealthCheck(int port, int localEndpoints) {}
 
     static ServicePlan of(Service service, List<EndpointSlice> slices, LocalNode node) {
-        return of(service, slices, node, Set.of());
+        return of(service, slices, node, Suspects.NONE);
     }
 
-    /** The plan without the endpoints on suspected nodes, unless the Service wants them all. */
+    /** The plan without the suspected endpoints, unless the Service wants them all. */
     static ServicePlan of(
-            Service service, List<EndpointSlice> slices, LocalNode node, Set<String> suspects) {
+            Service service, List<EndpointSlice> slices, LocalNode node, Suspects suspects) {
         Map<String, String> labels =
                 requireNonNullElse(service.getMetadata().getLabels(), Map.of());
         ServiceSpec spec = service.getSpec();
@@ -66,7 +66,7 @@ record ServicePlan(
             return NONE;
         }
         boolean all = requireNonNullElse(spec.getPublishNotReadyAddresses(), false);
-        return new Planner(service, slices, node, all ? Set.of() : suspects).plan();
+        return new Planner(service, slices, node, all ? Suspects.NONE : suspects).plan();
     }
 
     /** The plan without some frontends, which become problems. */
@@ -89,12 +89,12 @@ record ServicePlan(
         private final ServiceSpec spec;
         private final List<EndpointSlice> slices;
         private final LocalNode node;
-        private final Set<String> suspects;
+        private final Suspects suspects;
         private final List<FrontendPlan> frontends = new ArrayList<>();
         private final Set<String> problems = new LinkedHashSet<>();
         private final Map<IpFamily, Set<InetAddress>> localReady = new EnumMap<>(IpFamily.class);
 
-        Planner(Service service, List<EndpointSlice> slices, LocalNode node, Set<String> suspects) {
+        Planner(Service service, List<EndpointSlice> slices, LocalNode node, Suspects suspects) {
             this.service = service;
             this.spec = service.getSpec();
             this.slices = slices;
@@ -128,8 +128,7 @@ record ServicePlan(
             String name = requireNonNullElse(servicePort.getName(), "");
             var selector =
                     new PortEndpoints.Selector(name, clusterIp.protocol(), clusterIp.family());
-            var endpoints =
-                    PortEndpoints.of(slices, selector, node, problems::add).avoiding(suspects);
+            var endpoints = PortEndpoints.of(slices, selector, node, suspects, problems::add);
             endpoints
                     .localReady()
                     .forEach(backend ->

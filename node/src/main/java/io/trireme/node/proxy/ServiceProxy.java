@@ -133,6 +133,15 @@ public final class ServiceProxy implements AutoCloseable {
         changes.avoidNodes(nodeNames);
     }
 
+    /**
+     * Sends no new connection of the Service {@code kubernetes} to some servers.
+     *
+     * @param silent those of them whose established connections are ended too
+     */
+    public void avoidApiServers(Set<InetAddress> servers, Set<InetAddress> silent) {
+        changes.avoidApiServers(servers, silent);
+    }
+
     /** Whether the rules can be written. A skipped Service is no failure. */
     public HealthTracker health() {
         return health;
@@ -280,6 +289,7 @@ public final class ServiceProxy implements AutoCloseable {
         batch.triggerTimes().forEach(metrics::programmed);
         conntrack.retainOnly(change.udpBackends());
         conntrack.redirectHandshakes(batch.lost());
+        batch.apiFrontends().forEach(api -> conntrack.endConnections(api, batch.silent()));
         healthChecks.update(batch.plans(), full);
         for (Ruleset.Conflict conflict : change.conflicts()) {
             log.atWarn()

@@ -208,7 +208,11 @@ final class ServicePlanTest {
 
     private String avoidingLost(Endpoint... endpoints) {
         var plan =
-                ServicePlan.of(web, List.of(slice("web", "IPv4", endpoints)), NODE, Set.of("lost"));
+                ServicePlan.of(
+                        web,
+                        List.of(slice("web", "IPv4", endpoints)),
+                        NODE,
+                        new Suspects(Set.of("lost"), Set.of()));
         return describe(plan.frontends().getFirst().target());
     }
 

@@ -48,6 +48,7 @@ import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -417,6 +418,47 @@ final class ServiceProxyIT {
         } finally {
             proxies.getFirst().proxy().avoidNodes(Set.of());
         }
+    }
+
+    @Test
+    void podLeavesASilentApiServerAlthoughItOnlyReads() throws Exception {
+        TestHost node2 = cluster.node(2);
+        TestHost pod = cluster.pod("informer", node2);
+        // The proxy's commands see the pod's namespace where a runtime would have put it.
+        String mount =
+                "mount -t tmpfs none /run && mkdir /run/netns && ln -s %s /run/netns/pod && exec nsenter --net=%s \"$@\""
+                        .formatted(pod.namespace().path(), node2.namespace().path());
+        var commands = new Commands(List.of("unshare", "--mount", "sh", "-c", mount, "sh"));
+        create(service("kubernetes", "10.96.0.1"), ready(node1.ipv4(), null));
+        create(service("other", "10.96.7.9"), ready(node1.ipv4(), null));
+        try (var proxy =
+                ServiceProxy.open(
+                        cluster.context(node2),
+                        commands,
+                        InetAddress.getLoopbackAddress(),
+                        TestProxy.config(ProxyPorts.NONE),
+                        NEVER)) {
+            eventually().until(proxy::isForwarding);
+            try (Socket watch = pod.connect("10.96.0.1", 80, LONG);
+                    Socket ofHost = node2.connect("10.96.0.1", 80, LONG);
+                    Socket unrelated = pod.connect("10.96.7.9", 80, LONG)) {
+                setEndpoints("kubernetes", ready(node1.ipv4(), null), ready(node3.ipv4(), null));
+                var failing = Set.of(InetAddress.ofLiteral(node1.ipv4()));
+
+                proxy.avoidApiServers(failing, Set.of());
+                eventually().until(() -> servers(pod, "10.96.0.1"), Set.of("node3")::equals);
+                assertEquals("node1", exchange(watch, "").server());
+                proxy.avoidApiServers(failing, failing);
+
+                assertThrows(SocketException.class, () -> watch.getInputStream().read());
+                assertThrows(SocketException.class, () -> ofHost.getInputStream().read());
+                assertEquals("node1", exchange(unrelated, "").server());
+            }
+            proxy.avoidApiServers(Set.of(), Set.of());
+            eventually().until(() -> servers(pod, "10.96.0.1"), Set.of("node1", "node3")::equals);
+        }
+        api.resource(Service.class)
+                .delete(api.resource(Service.class).require("default", "kubernetes"));
     }
 
     @Test

@@ -39,10 +39,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLException;
 
 /**
- * A blocking HTTP/1.1 connection for one request: {@link #connect}, perhaps {@link #startTls},
- * {@link #send}, then read. The JDK's clients do not fit, because they cannot set {@code Host} or
- * switch protocols. One thread reads and one writes; any thread may close it, which ends both.
- * Deadlines are values of {@code System.nanoTime}.
+ * A blocking HTTP/1.1 connection: {@link #connect}, perhaps {@link #startTls}, {@link #send}, then
+ * read. The JDK's clients do not fit, because they cannot set {@code Host} or switch protocols. One
+ * thread reads and one writes; any thread may close it, which ends both. Deadlines are values of
+ * {@code System.nanoTime}.
  */
 public final class HttpConnection implements AutoCloseable {
     private static final int READ_BYTES = 32 * 1024;
@@ -191,7 +191,7 @@ public final class HttpConnection implements AutoCloseable {
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
     }
 
-    /** Sends a request's head. Only a proxy's CONNECT may be followed by another request. */
+    /** Sends a request's head. An earlier request's reply must have been read to its end. */
     public void send(HttpRequest head) throws IOException {
         boolean bodiless =
                 head.method().equals(HttpMethod.HEAD) || head.method().equals(HttpMethod.CONNECT);
@@ -200,6 +200,7 @@ public final class HttpConnection implements AutoCloseable {
                         new HttpRequestEncoder(), new ResponseDecoder(bodiless, headerBytesMax));
         codec.config().setAllocator(COLLECTED);
         headRead = false;
+        bodyEnded = false;
         codec.writeOutbound(head);
         ByteBuf bytes = codec.readOutbound();
         out.write(ByteBufUtil.getBytes(bytes));
