@@ -57,6 +57,7 @@ final class ControllerAccounts {
                             "persistentvolumeclaim-protection-controller",
                             "pvc-protection-controller"),
                     entry("pod-garbage-collector-controller", "pod-garbage-collector"),
+                    entry("replica-spread-controller", "replica-spread-controller"),
                     entry("replicaset-controller", "replicaset-controller"),
                     entry("replicationcontroller-controller", "replication-controller"),
                     entry("resourceclaim-controller", "resource-claim-controller"),

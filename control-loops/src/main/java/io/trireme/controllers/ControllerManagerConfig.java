@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.trireme.controllers.horizontalpodautoscaler.AutoscalerConfig;
 import io.trireme.controllers.nodelifecycle.NodeLifecycleConfig;
 import io.trireme.controllers.podgc.PodGcConfig;
+import io.trireme.controllers.spread.SpreadConfig;
 import io.trireme.election.ElectionConfig;
 
 import java.util.Collections;
@@ -90,11 +91,15 @@ public record ControllerManagerConfig(
 
     /** The timeouts and limits of individual controllers. */
     public record Rules(
-            NodeLifecycleConfig nodeLifecycle, PodGcConfig podGc, AutoscalerConfig autoscaler) {
+            NodeLifecycleConfig nodeLifecycle,
+            PodGcConfig podGc,
+            AutoscalerConfig autoscaler,
+            SpreadConfig spread) {
         public Rules {
             requireNonNull(nodeLifecycle, "nodeLifecycle");
             requireNonNull(podGc, "podGc");
             requireNonNull(autoscaler, "autoscaler");
+            requireNonNull(spread, "spread");
         }
     }
 
@@ -111,7 +116,8 @@ public record ControllerManagerConfig(
                 new Rules(
                         NodeLifecycleConfig.DEFAULT,
                         PodGcConfig.DEFAULT,
-                        AutoscalerConfig.DEFAULT));
+                        AutoscalerConfig.DEFAULT,
+                        SpreadConfig.OFF));
     }
 
     public ControllerManagerConfig withElection(ElectionConfig changed) {
@@ -152,15 +158,19 @@ public record ControllerManagerConfig(
     }
 
     public ControllerManagerConfig withNodeLifecycle(NodeLifecycleConfig changed) {
-        return with(new Rules(changed, rules.podGc(), rules.autoscaler()));
+        return with(new Rules(changed, rules.podGc(), rules.autoscaler(), rules.spread()));
     }
 
     public ControllerManagerConfig withPodGc(PodGcConfig changed) {
-        return with(new Rules(rules.nodeLifecycle(), changed, rules.autoscaler()));
+        return with(new Rules(rules.nodeLifecycle(), changed, rules.autoscaler(), rules.spread()));
     }
 
     public ControllerManagerConfig withAutoscaler(AutoscalerConfig changed) {
-        return with(new Rules(rules.nodeLifecycle(), rules.podGc(), changed));
+        return with(new Rules(rules.nodeLifecycle(), rules.podGc(), changed, rules.spread()));
+    }
+
+    public ControllerManagerConfig withSpread(SpreadConfig changed) {
+        return with(new Rules(rules.nodeLifecycle(), rules.podGc(), rules.autoscaler(), changed));
     }
 
     private ControllerManagerConfig with(Rules changed) {

@@ -47,6 +47,7 @@ import io.trireme.controllers.resourceclaim.ResourceClaimLoop;
 import io.trireme.controllers.resourcequota.ResourceQuotaLoop;
 import io.trireme.controllers.rootca.RootCaLoop;
 import io.trireme.controllers.serviceaccount.ServiceAccountLoop;
+import io.trireme.controllers.spread.SpreadLoop;
 import io.trireme.controllers.statefulset.StatefulSetLoop;
 import io.trireme.controllers.tainteviction.DeviceTaintEvictionLoop;
 import io.trireme.controllers.tainteviction.TaintEvictionLoop;
@@ -279,6 +280,14 @@ final class Controllers {
                                             p.caches(),
                                             p.informers(),
                                             p.config().rules().podGc(),
+                                            p.metrics())),
+                    new Entry(
+                            SpreadLoop.NAME,
+                            p ->
+                                    SpreadLoop.of(
+                                            p.caches(),
+                                            p.informers(),
+                                            p.config().rules().spread(),
                                             p.metrics())),
                     new Entry(
                             DisruptionLoop.NAME,

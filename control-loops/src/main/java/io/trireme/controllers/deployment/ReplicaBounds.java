@@ -12,8 +12,8 @@ import io.trireme.controllers.workload.Counts;
  * @param maxUnavailable pods that may be missing; a percentage is rounded down. One if both round
  *     to zero, since a rollout could never move; never more than desired
  */
-record ReplicaBounds(int desired, int maxSurge, int maxUnavailable) {
-    static ReplicaBounds of(Deployment deployment) {
+public record ReplicaBounds(int desired, int maxSurge, int maxUnavailable) {
+    public static ReplicaBounds of(Deployment deployment) {
         Integer replicas = deployment.getSpec().getReplicas();
         int desired = replicas == null ? 1 : replicas;
         RollingUpdateDeployment rolling =

@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.ServicePort;
 import io.trireme.api.pod.PodStates;
 import io.trireme.controllers.service.ServicePods;
 import io.trireme.controllers.service.Services;
+import io.trireme.controllers.workload.MovingPods;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -88,7 +89,7 @@ final class Subsets {
         String family = Services.families(service).getFirst();
         return pods.stream()
                 .filter(pod -> !PodStates.finished(pod))
-                .filter(pod -> withTerminating || !PodStates.terminating(pod))
+                .filter(pod -> withTerminating || !MovingPods.isLeaving(pod))
                 .flatMap(pod ->
                         ServicePods.address(pod, family)
                                 .map(address -> new Backend(pod, address))

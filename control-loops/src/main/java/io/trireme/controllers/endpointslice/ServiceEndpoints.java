@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPortBuilder;
 import io.trireme.api.pod.PodStates;
 import io.trireme.controllers.service.ServicePods;
 import io.trireme.controllers.service.Services;
+import io.trireme.controllers.workload.MovingPods;
 import io.trireme.controllers.workload.NodeStates;
 
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ final class ServiceEndpoints {
 
     private static Endpoint endpoint(Service service, Pod pod, String address, NodeView nodes) {
         boolean serving = PodStates.ready(pod);
-        boolean terminating = PodStates.terminating(pod);
+        boolean terminating = MovingPods.isLeaving(pod);
         String node = PodStates.node(pod);
         return new EndpointBuilder()
                 .withAddresses(address)

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.trireme.api.pod.PodStates;
 import io.trireme.controllers.workload.DeletionRanking;
+import io.trireme.controllers.workload.MovingPods;
 
 import java.time.Instant;
 import java.util.List;
@@ -24,7 +25,7 @@ record ReplicaSetPlan(int create, List<Pod> delete, int difference) {
     }
 
     /**
-     * Plans from the pods the set owns.
+     * Plans from the pods the set owns. It has one more while one of them is moving.
      *
      * @param related pods of all sets of the same owner, for the deletion order
      */
@@ -33,7 +34,8 @@ record ReplicaSetPlan(int create, List<Pod> delete, int difference) {
             return new ReplicaSetPlan(0, List.of(), 0);
         }
         List<Pod> active = owned.stream().filter(PodStates::active).toList();
-        int difference = active.size() - wanted(set);
+        int surge = wanted(set) > 0 && active.stream().anyMatch(MovingPods::isSurging) ? 1 : 0;
+        int difference = active.size() - wanted(set) - surge;
         if (difference < 0) {
             return new ReplicaSetPlan(Math.min(-difference, BURST_MAX), List.of(), difference);
         }

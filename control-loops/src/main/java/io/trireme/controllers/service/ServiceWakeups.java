@@ -6,6 +6,7 @@ import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectKey;
 import io.trireme.controllers.cache.ClusterCaches;
 import io.trireme.controllers.loop.Handlers;
+import io.trireme.controllers.workload.MovingPods;
 
 import java.util.Arrays;
 import java.util.List;
@@ -48,7 +49,7 @@ public final class ServiceWakeups {
         return Arrays.asList(
                 pod.getMetadata().getUid(),
                 pod.getMetadata().getLabels(),
-                PodStates.terminating(pod),
+                MovingPods.isLeaving(pod),
                 PodStates.finished(pod),
                 PodStates.ready(pod),
                 ServicePods.addresses(pod),

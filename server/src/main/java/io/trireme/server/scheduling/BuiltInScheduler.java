@@ -8,6 +8,7 @@ import io.trireme.client.ApiClient;
 import io.trireme.client.informer.SharedInformers;
 import io.trireme.config.ConfigException;
 import io.trireme.config.SchedulerSettings;
+import io.trireme.controllers.spread.SpreadConfig;
 import io.trireme.election.ElectionConfig;
 import io.trireme.scheduler.Scheduler;
 import io.trireme.scheduler.SchedulerConfig;
@@ -16,6 +17,7 @@ import io.trireme.scheduler.framework.DisplacedPod;
 import io.trireme.scheduler.framework.Evaluation;
 import io.trireme.scheduler.framework.NodeLossEvaluator;
 import io.trireme.scheduler.framework.PodEvaluator;
+import io.trireme.scheduler.framework.PodInfo;
 import io.trireme.scheduler.framework.Profile;
 import io.trireme.scheduler.framework.SchedulerPolicy;
 import io.trireme.scheduler.plugins.DefaultPlugins;
@@ -27,6 +29,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
@@ -124,5 +127,17 @@ public final class BuiltInScheduler implements PodEvaluator, NodeLossEvaluator {
         }
         return running.orElseThrow(
                 () -> new IllegalStateException("the scheduler has not started"));
+    }
+
+    /** As {@link SpreadConfig.Placement}. An extender is not asked. */
+    public Set<String> bestNodes(Pod pod) throws InterruptedException {
+        String scheduler = PodInfo.of(pod).schedulerName();
+        if (running.filter(one -> !one.isLoading()).isEmpty()
+                || policy.stream()
+                        .flatMap(one -> one.profiles().stream())
+                        .noneMatch(profile -> profile.schedulerName().equals(scheduler))) {
+            return Set.of();
+        }
+        return evaluate(pod).bestNodes();
     }
 }

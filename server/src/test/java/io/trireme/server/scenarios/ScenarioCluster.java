@@ -18,6 +18,7 @@ import io.trireme.client.ApiTransport;
 import io.trireme.client.ListOptions;
 import io.trireme.client.informer.SharedInformers;
 import io.trireme.config.loopback.LoopbackTransport;
+import io.trireme.config.pki.ClusterPki;
 import io.trireme.config.pki.RequestSigner;
 import io.trireme.controllers.ClusterKeys;
 import io.trireme.controllers.ControllerManager;
@@ -25,6 +26,7 @@ import io.trireme.controllers.ControllerManagerConfig;
 import io.trireme.controllers.horizontalpodautoscaler.AutoscalerConfig;
 import io.trireme.controllers.nodelifecycle.NodeLifecycleConfig;
 import io.trireme.controllers.podgc.PodGcConfig;
+import io.trireme.controllers.spread.SpreadConfig;
 import io.trireme.election.ElectionConfig;
 import io.trireme.node.hollow.HollowNode;
 import io.trireme.node.hollow.HollowNodeConfig;
@@ -48,6 +50,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -162,6 +165,27 @@ final class ScenarioCluster implements AutoCloseable {
         return cluster;
     }
 
+    /**
+     * A cluster of three hollow nodes whose spread controller waits for nothing but its condition.
+     */
+    static ScenarioCluster withSpreading(Path pki, BooleanSupplier mayStart, Duration moveMax)
+            throws IOException {
+        var cluster = new ScenarioCluster(pki, LONG_GRACE);
+        Scheduler scheduler = cluster.startScheduler();
+        var spread =
+                new SpreadConfig(
+                        pod -> scheduler.evaluate(pod).bestNodes(),
+                        mayStart,
+                        Duration.ofMillis(50),
+                        Duration.ZERO,
+                        moveMax);
+        cluster.startControllers(config -> config.withSpread(spread));
+        for (int i = 0; i < 3; i++) {
+            cluster.startHollowNode(new HollowNodeConfig("hollow-" + i, i, Map.of(), SOON, false));
+        }
+        return cluster;
+    }
+
     private void startHollowNode(HollowNodeConfig config) {
         var user = User.of("system:node:" + config.name(), User.NODES, User.AUTHENTICATED);
         var client = client(user).through(network);
@@ -235,7 +259,7 @@ final class ScenarioCluster implements AutoCloseable {
         closing.push(kubelet::close);
     }
 
-    private void startScheduler() {
+    private Scheduler startScheduler() {
         var scheduler =
                 Scheduler.open(
                         SchedulerConfig.of(
@@ -246,6 +270,7 @@ final class ScenarioCluster implements AutoCloseable {
                         random.split(),
                         new MetricRegistry());
         closing.push(scheduler::close);
+        return scheduler;
     }
 
     /** A node, with a kubelet if it has the label {@link FakeNode#LABEL}. */
