@@ -10,6 +10,7 @@ import io.trireme.deploy.command.access.SecretsCommand;
 import io.trireme.deploy.command.backup.BackupCommand;
 import io.trireme.deploy.command.backup.HistoryCommand;
 import io.trireme.deploy.command.backup.RecoverCommand;
+import io.trireme.deploy.command.backup.RevertCommand;
 import io.trireme.deploy.command.backup.UndeleteCommand;
 import io.trireme.deploy.command.change.AddonCommand;
 import io.trireme.deploy.command.change.ConfigCommand;
@@ -74,6 +75,7 @@ import java.util.Set;
             ConsoleCommand.class,
             ExplainCommand.class,
             HistoryCommand.class,
+            RevertCommand.class,
             UndeleteCommand.class,
             CheckCommand.class,
             ChaosCommand.class,

@@ -414,7 +414,8 @@ final class UndeleteIT {
 
         String hidden = trireme(0, "history", "secret", "s", "-n", "vault");
         assertTrue(
-                hidden.contains("changed by helm") && hidden.contains("+  k: (hidden, after)"),
+                hidden.contains("changed by kubernetes-admin with helm")
+                        && hidden.contains("+  k: (hidden, after)"),
                 hidden);
         assertFalse(hidden.contains("b2xk") || hidden.contains("bmV3"), hidden);
         assertTrue(
@@ -422,9 +423,9 @@ final class UndeleteIT {
                         .contains("+  k: bmV3"));
         assertTrue(
                 trireme(0, "history", "--deleted", "--since=1h", "-n", "vault")
-                        .matches("(?s).*deleted +secrets +vault +s\n"));
+                        .matches("(?s).*deleted +secrets +vault +s +kubernetes-admin\n"));
         var operator = new ApiClient(transport).impersonating("operator");
-        for (String route : List.of("", "/with-secrets", "/undelete-plan")) {
+        for (String route : List.of("", "/with-secrets", "/undelete-plan", "/revert-plan")) {
             assertEquals(
                     403,
                     operator.call(

@@ -21,6 +21,12 @@ public record ClusterVersion(int value) implements Comparable<ClusterVersion> {
     /** Local volumes have copies, and the store holds their tasks. */
     public static final ClusterVersion VOLUME_COPIES = new ClusterVersion(4);
 
+    /** Servers reject the certificates of a user who is revoked. */
+    public static final ClusterVersion REVOKED_USERS = new ClusterVersion(4);
+
+    /** A write of an API object also writes who made it. */
+    public static final ClusterVersion AUTHORS = new ClusterVersion(4);
+
     /**
      * The lowest version that this build runs at. A store raises older data to it before it serves
      * a write or a linearizable read.

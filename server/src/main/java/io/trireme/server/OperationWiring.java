@@ -102,6 +102,10 @@ final class OperationWiring implements Feature {
         return operations.find();
     }
 
+    boolean isActive() {
+        return operations.findStatus().filter(one -> one.progress().phase().active()).isPresent();
+    }
+
     CaRotation rotation() {
         return rotation;
     }

@@ -7,9 +7,12 @@ import io.trireme.apiserver.server.ApiServerParts;
 import io.trireme.client.ApiTransport;
 import io.trireme.config.ConfigSource;
 import io.trireme.config.ServerConfig;
+import io.trireme.controllers.spread.SpreadConfig;
 import io.trireme.operations.RunnerStarter;
 import io.trireme.operations.backups.BackupRoutes;
 import io.trireme.operations.certificates.CertificateRoutes;
+import io.trireme.operations.certificates.UserCertificateRoutes;
+import io.trireme.operations.certificates.UserRecords;
 import io.trireme.operations.join.ClusterInfoAddress;
 import io.trireme.operations.join.JoinRoutes;
 import io.trireme.operations.join.TokenRoute;
@@ -173,6 +176,9 @@ public final class Server implements AutoCloseable {
         features.add(new MemberRoutes(config, core.store()));
         features.add(new CertificateRoutes(config, core.clock()));
         features.add(
+                new UserCertificateRoutes(
+                        new UserRecords(core::admin, core.clock()), core.store()::clusterVersion));
+        features.add(
                 new CredentialRoute(config.pkiDir(), core.certificates().keys(), core.clock()));
         features.add(
                 new JoinRoutes(
@@ -194,7 +200,7 @@ public final class Server implements AutoCloseable {
 
         var api = openApi(core, resourceMetrics, operations.rotation(), positions);
         // Last, so that it is the first to stop: other servers wait for its Leases.
-        addRoles(core);
+        addRoles(core, operations);
         phases.ended("api");
         features.startWhen(
                 StartupReadiness.logged(api::failingChecks),
@@ -281,7 +287,7 @@ public final class Server implements AutoCloseable {
         return api;
     }
 
-    private void addRoles(Core core) {
+    private void addRoles(Core core, OperationWiring operations) {
         var config = core.config();
         var store = core.store();
         var leases = new ElectedLeases(core.reader());
@@ -290,16 +296,22 @@ public final class Server implements AutoCloseable {
                         config.name(),
                         () -> core.isRaftLeader() && store.members().all().size() > 1,
                         () -> leases.ofComponents(config.scheduler().enabled())));
+        boolean fastFailover = config.controllers().failover().fastGracePeriod().isPresent();
+        var spread =
+                SpreadConfig.of(
+                        core.scheduler()::bestNodes, () -> fastFailover && !operations.isActive());
         var roles =
                 new Roles.Parts(
                         config,
                         core.controllers()
+                                .withSpread(spread)
                                 .compactingNodeClaimsIf(() ->
                                         store.clusterVersion()
                                                 .isAtLeast(ClusterVersion.REVOKED_NODES)),
                         store.members(),
                         store.healthFeed(),
                         core::client,
+                        new UserRecords(core::admin, core.clock()),
                         () -> beforeControllers.run());
         features.addWork(() ->
                 core.health()

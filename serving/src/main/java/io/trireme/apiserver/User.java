@@ -13,9 +13,14 @@ import java.util.TreeMap;
  * @param uid empty if the authenticator provides none
  * @param groups in the order in which they were granted; the last is system:authenticated or
  *     system:unauthenticated
+ * @param impersonator the name of the caller who acts as this user; otherwise empty
  */
 public record User(
-        String name, String uid, List<String> groups, SortedMap<String, List<String>> extra) {
+        String name,
+        String uid,
+        List<String> groups,
+        SortedMap<String, List<String>> extra,
+        String impersonator) {
     public static final String ANONYMOUS_NAME = "system:anonymous";
     public static final String AUTHENTICATED = "system:authenticated";
     public static final String UNAUTHENTICATED = "system:unauthenticated";
@@ -36,6 +41,15 @@ public record User(
         requireNonNull(uid, "uid");
         groups = List.copyOf(groups);
         extra = Collections.unmodifiableSortedMap(new TreeMap<>(extra));
+    }
+
+    public User(
+            String name, String uid, List<String> groups, SortedMap<String, List<String>> extra) {
+        this(name, uid, groups, extra, "");
+    }
+
+    public User impersonatedBy(User caller) {
+        return new User(name, uid, groups, extra, caller.name());
     }
 
     public static User of(String name, String... groups) {

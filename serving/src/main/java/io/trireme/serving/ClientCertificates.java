@@ -215,7 +215,8 @@ public final class ClientCertificates {
         }
     }
 
-    static Optional<User> userOf(X500Principal subject) {
+    /** The user that a subject names, whoever has signed it. */
+    public static Optional<User> userOf(X500Principal subject) {
         try {
             var groups = new ArrayList<String>();
             var uids = new ArrayList<String>();

@@ -1,6 +1,7 @@
 package io.trireme.api.patch;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /** JSON merge patch, RFC 7396. */
@@ -51,5 +52,18 @@ public final class MergePatch {
             object.removeNulls();
         }
         value.forEach(MergePatch::removeNulls);
+    }
+
+    /** The patch that turns one object into another. It cannot set a field to null. */
+    public static ObjectNode between(JsonNode from, JsonNode to) {
+        ObjectNode patch = JsonNodeFactory.instance.objectNode();
+        from.propertyNames().stream().filter(key -> !to.has(key)).forEach(patch::putNull);
+        to.forEachEntry((key, value) -> {
+            JsonNode old = from.path(key);
+            if (!old.equals(value)) {
+                patch.set(key, old.isObject() && value.isObject() ? between(old, value) : value);
+            }
+        });
+        return patch;
     }
 }

@@ -26,6 +26,7 @@ final class Authentication {
 
     private final ClientCertificates certificates;
     private final NodeRevocation revocation;
+    private final UserRevocation users;
     private final BearerTokens tokens;
     private final InstantSource clock;
     private volatile BiConsumer<String, ApiRequest> nodePrecondition = (_, _) -> {};
@@ -33,10 +34,12 @@ final class Authentication {
     Authentication(
             ClientCertificates certificates,
             NodeRevocation revocation,
+            UserRevocation users,
             BearerTokens tokens,
             InstantSource clock) {
         this.certificates = certificates;
         this.revocation = revocation;
+        this.users = users;
         this.tokens = tokens;
         this.clock = clock;
     }
@@ -46,7 +49,10 @@ final class Authentication {
     }
 
     User authenticate(ApiRequest request) throws InterruptedException {
-        var user = certificates.find(request, clock.instant()).map(one -> checkNode(one, request));
+        var user =
+                certificates
+                        .find(request, clock.instant())
+                        .map(one -> checkRevocation(one, request));
         var token = bearerToken(request);
         if (user.isEmpty() && token.isPresent()) {
             user = tokens.find(token.get());
@@ -62,13 +68,14 @@ final class Authentication {
         return User.ANONYMOUS;
     }
 
-    /** Rejects a revoked node. Its CSR records the certificate, so the signer can check again. */
-    private User checkNode(User user, ApiRequest request) {
+    /** A node's CSR records the certificate, so the signer can check again. */
+    private User checkRevocation(User user, ApiRequest request) {
+        var certificate = request.clientCertificate().orElseThrow();
         Optional<String> node = NodeIdentity.findName(user);
         if (node.isEmpty()) {
+            users.check(user.name(), certificate);
             return user;
         }
-        var certificate = request.clientCertificate().orElseThrow();
         // First, because a revocation in a store of another history means nothing to the node.
         nodePrecondition.accept(node.get(), request);
         revocation.check(node.get(), certificate.getNotBefore().toInstant());

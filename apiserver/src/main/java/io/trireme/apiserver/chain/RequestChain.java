@@ -13,7 +13,6 @@ import io.trireme.apiserver.User;
 import io.trireme.apiserver.WaitingTime;
 import io.trireme.apiserver.WarningHeader;
 import io.trireme.apiserver.audit.Auditor;
-import io.trireme.apiserver.audit.ImpersonatedUser;
 import io.trireme.apiserver.audit.RequestAudit;
 import io.trireme.apiserver.flowcontrol.FlowControl;
 import io.trireme.apiserver.flowcontrol.Permit;
@@ -47,7 +46,8 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
     private static final int AUDIT_ID_LENGTH_MAX = 256;
 
     private final Authentication authentication;
-    private final NodeStreams nodeStreams;
+    private final OpenStreams streams;
+    private final Authorizer authorizer;
     private final Auditor auditor;
     private final Impersonation impersonation;
     private final LoadShedding shedding;
@@ -79,6 +79,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
     public record Parts(
             ClientCertificates certificates,
             NodeRevocation revocation,
+            UserRevocation users,
             BearerTokens tokens,
             Authorizer authorizer,
             RequestLimits limits,
@@ -94,8 +95,13 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         this.auditor = auditor;
         this.authentication =
                 new Authentication(
-                        parts.certificates(), parts.revocation(), parts.tokens(), parts.clock());
-        this.nodeStreams = new NodeStreams(parts.revocation());
+                        parts.certificates(),
+                        parts.revocation(),
+                        parts.users(),
+                        parts.tokens(),
+                        parts.clock());
+        this.authorizer = parts.authorizer();
+        this.streams = new OpenStreams(parts.revocation(), parts.users(), authorizer);
         this.impersonation = new Impersonation(parts.authorizer());
         this.flowControl =
                 new FlowControl(
@@ -225,7 +231,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
             }
         } finally {
             if (info.longRunning()) {
-                nodeStreams.remove(target);
+                streams.remove(target);
             }
             if (!bodyPending) {
                 audit.complete();
@@ -272,9 +278,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
             var caller = audit.token().collect(() -> identity.of(request));
             audit.authenticated(caller);
             if (info.longRunning()) {
-                held.client.ifPresent(client ->
-                        NodeCredential.find(caller, request)
-                                .ifPresent(credential -> nodeStreams.add(client, credential)));
+                held.client.ifPresent(client -> streams.followCredential(client, caller, request));
             }
             long heldNanos = held.client.isPresent() ? LoadShedding.heldNanos() : 0;
             findTimeout(request, info)
@@ -330,7 +334,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
             throws InterruptedException {
         var impersonated = impersonation.resolve(request, info, caller);
         impersonated.ifPresent(audit::impersonated);
-        var user = impersonated.map(ImpersonatedUser::user).orElse(caller);
+        var user = impersonated.map(one -> one.user().impersonatedBy(caller)).orElse(caller);
         var route = flowControl.classify(info, user);
         held.flowHeaders = route::addTo;
         if (held.client.isPresent()) {
@@ -341,7 +345,14 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
             throw FlowControl.tooManyRequests();
         }
         try (var _ = concurrency.enterSetup(route, request, info, user)) {
-            authorization.check(Attributes.of(info, user, request.query()));
+            var attributes = Attributes.of(info, user, request.query());
+            if (info.isWatch() && held.client.isPresent()) {
+                long policy = authorizer.policyVersion();
+                authorization.check(attributes);
+                streams.followRight(held.client.get(), attributes, policy);
+            } else {
+                authorization.check(attributes);
+            }
             audit.authorized();
             held.admitted = true;
             return handler.handle(BearerProtocol.takenFrom(request), info, user);
@@ -397,7 +408,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
 
     @Override
     public void close() {
-        nodeStreams.close();
+        streams.close();
         deadlines.close();
     }
 }

@@ -35,6 +35,8 @@ public final class RbacIndex implements AutoCloseable {
     /** Only {@link #catchUp} uses it, which one thread at a time calls. */
     private RbacPolicy last;
 
+    private long version;
+
     /**
      * @param pending the paths of objects that have changed since they were read
      */
@@ -89,6 +91,7 @@ public final class RbacIndex implements AutoCloseable {
                 last = load();
             }
             sources.forEach(source -> source.update().accept(last, takeChanges(source)));
+            last.setVersion(++version);
             return last;
         } catch (RuntimeException e) {
             // The changes that were taken are lost.

@@ -65,6 +65,9 @@ public final class RbacPolicy {
     /** By the path of a binding. Only the changing thread uses it. */
     private final Map<String, Set<Holder>> holders = new HashMap<>();
 
+    /** Raised by the index after each change. */
+    private volatile long version;
+
     public RbacPolicy(
             List<ObjectNode> clusterRoles,
             List<ObjectNode> roles,
@@ -233,5 +236,13 @@ public final class RbacPolicy {
         var distinct = errors.stream().distinct().toList();
         String all = String.join(", ", distinct);
         return distinct.size() > 1 ? "[" + all + "]" : all;
+    }
+
+    long version() {
+        return version;
+    }
+
+    void setVersion(long next) {
+        version = next;
     }
 }

@@ -13,9 +13,11 @@ import io.trireme.apiserver.BodyFormats;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.chain.BearerTokens;
+import io.trireme.apiserver.chain.UserRevocation;
 import io.trireme.apiserver.http.ObjectReplies;
 import io.trireme.apiserver.rbac.Attributes;
 import io.trireme.apiserver.rbac.Authorizer;
+import io.trireme.apiserver.rbac.Decision;
 import io.trireme.apiserver.rbac.PolicyRule;
 import io.trireme.apiserver.tokens.TokenVerdict;
 
@@ -71,11 +73,17 @@ public final class AccessReviews implements ApiHandler {
                     "labelSelector");
 
     private final Authorizer authorizer;
+    private final UserRevocation revocation;
     private final BearerTokens tokens;
     private final InstantSource clock;
     private final ReviewMetadata metadata;
 
-    public AccessReviews(Authorizer authorizer, BearerTokens tokens, InstantSource clock) {
+    public AccessReviews(
+            Authorizer authorizer,
+            UserRevocation revocation,
+            BearerTokens tokens,
+            InstantSource clock) {
+        this.revocation = revocation;
         this.authorizer = authorizer;
         this.tokens = tokens;
         this.clock = clock;
@@ -196,19 +204,23 @@ public final class AccessReviews implements ApiHandler {
         var selectors = ReviewSelectors.of(resource);
         String version = resource.path("version").asString("");
         var decision =
-                authorizer.decide(
-                        new Attributes(
-                                user,
-                                (resource.isObject() ? resource : other).path("verb").asString(""),
-                                resource.isObject(),
-                                resource.path("namespace").asString(""),
-                                resource.path("group").asString(""),
-                                resource.path("resource").asString(""),
-                                resource.path("subresource").asString(""),
-                                resource.path("name").asString(""),
-                                other.path("path").asString(""),
-                                version.isEmpty() ? "*" : version,
-                                selectors.selectors()));
+                revocation.isRevoked(user)
+                        ? Decision.deny("the client certificate is revoked")
+                        : authorizer.decide(
+                                new Attributes(
+                                        user,
+                                        (resource.isObject() ? resource : other)
+                                                .path("verb")
+                                                .asString(""),
+                                        resource.isObject(),
+                                        resource.path("namespace").asString(""),
+                                        resource.path("group").asString(""),
+                                        resource.path("resource").asString(""),
+                                        resource.path("subresource").asString(""),
+                                        resource.path("name").asString(""),
+                                        other.path("path").asString(""),
+                                        version.isEmpty() ? "*" : version,
+                                        selectors.selectors()));
         var reply = JsonNodeFactory.instance.objectNode();
         reply.set("spec", ordered(spec));
         var status = reply.putObject("status").put("allowed", decision.allowed());

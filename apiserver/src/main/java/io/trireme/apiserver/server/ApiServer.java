@@ -14,6 +14,7 @@ import io.trireme.apiserver.chain.BearerTokens;
 import io.trireme.apiserver.chain.NodeRevocation;
 import io.trireme.apiserver.chain.RequestChain;
 import io.trireme.apiserver.chain.TokenFile;
+import io.trireme.apiserver.chain.UserRevocation;
 import io.trireme.apiserver.chain.WatchCounts;
 import io.trireme.apiserver.flowcontrol.FlowConfig;
 import io.trireme.apiserver.http.ServerStartException;
@@ -108,7 +109,11 @@ public final class ApiServer implements AutoCloseable {
                         new Router.Parts(
                                 parts.catalog(),
                                 parts.resources(),
-                                new AccessReviews(authorizer, tokens, parts.clock()),
+                                new AccessReviews(
+                                        authorizer,
+                                        new UserRevocation(parts.objects()),
+                                        tokens,
+                                        parts.clock()),
                                 parts.openApi(),
                                 parts.aggregation(),
                                 parts.tokens(),
@@ -127,6 +132,7 @@ public final class ApiServer implements AutoCloseable {
                         new RequestChain.Parts(
                                 certificates,
                                 new NodeRevocation(parts.objects()),
+                                new UserRevocation(parts.objects()),
                                 tokens,
                                 authorizer,
                                 config.limits(),

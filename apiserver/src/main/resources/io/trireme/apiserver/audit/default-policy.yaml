@@ -22,7 +22,7 @@ rules:
     resources:
       - resources: [secrets]
   - level: Metadata
-    nonResourceURLs: [/trireme/v1/history/with-secrets, /trireme/v1/history/undelete-plan]
+    nonResourceURLs: [/trireme/v1/history/with-secrets, /trireme/v1/history/undelete-plan, /trireme/v1/history/revert-plan]
   - level: None
     verbs: [get, list, watch, head, options]
   # Reviews store nothing.

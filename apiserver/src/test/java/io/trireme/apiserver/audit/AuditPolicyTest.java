@@ -149,6 +149,7 @@ class AuditPolicyTest {
                     joe | dev | POST /trireme/v1/join | Metadata
                     joe | dev | GET /trireme/v1/history/with-secrets | Metadata
                     joe | dev | GET /trireme/v1/history/undelete-plan | Metadata
+                    joe | dev | GET /trireme/v1/history/revert-plan | Metadata
                     joe | dev | GET /trireme/v1/history | None
                     joe | dev | POST /apis/authentication.k8s.io/v1/tokenreviews | None
                     joe | dev | DELETE NS/events/e | Metadata

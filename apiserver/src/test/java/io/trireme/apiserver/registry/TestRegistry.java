@@ -19,6 +19,7 @@ import io.trireme.apiserver.chain.NodeRevocation;
 import io.trireme.apiserver.chain.RequestChain;
 import io.trireme.apiserver.chain.RequestLimits;
 import io.trireme.apiserver.chain.TokenFile;
+import io.trireme.apiserver.chain.UserRevocation;
 import io.trireme.apiserver.http.StatusReplies;
 import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.apiserver.routes.AccessReviews;
@@ -126,7 +127,11 @@ public final class TestRegistry implements AutoCloseable {
                         new Router.Parts(
                                 api.catalog(),
                                 api,
-                                new AccessReviews(api.authorizer(), tokens, clock),
+                                new AccessReviews(
+                                        api.authorizer(),
+                                        new UserRevocation(api.reader()),
+                                        tokens,
+                                        clock),
                                 new CatalogOpenApi(
                                         api.catalog(), SchemaCatalog.builtIn(), new TreeMap<>()),
                                 api.aggregation(),
@@ -140,6 +145,7 @@ public final class TestRegistry implements AutoCloseable {
                 new RequestChain.Parts(
                         new ClientCertificates(List.of()),
                         new NodeRevocation(api.reader()),
+                        new UserRevocation(api.reader()),
                         tokens,
                         api.authorizer(),
                         RequestLimits.DEFAULT,

@@ -150,7 +150,7 @@ final class ConsoleIT {
             window.type("#changes tbody button", Browser.ENTER);
 
             window.awaitText("#versions", "trireme undelete configmaps menu -n default");
-            window.awaitText("#versions", "Changed by kubectl-annotate");
+            window.awaitText("#versions", "Changed by kubernetes-admin with kubectl-annotate");
             window.awaitText("#versions .added", "note: <b id=injected>");
             window.screenshot(SCREENSHOTS.resolve("history.png"));
             assertEquals(List.of(), browser.errors());

@@ -1,5 +1,6 @@
 package io.trireme.protection.archive;
 
+import io.trireme.apiserver.registry.object.Author;
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
 import io.trireme.store.KeyValue;
@@ -24,8 +25,18 @@ public interface ChangeHistory {
      *
      * @param time when the server applied the change
      * @param entry the new entry; empty for a deletion
+     * @param author known only in the results of {@link #changes}
      */
-    record Change(Bytes key, Revision revision, Instant time, Optional<KeyValue> entry) {}
+    record Change(
+            Bytes key, Revision revision, Instant time, Optional<KeyValue> entry, Author author) {
+        public Change(Bytes key, Revision revision, Instant time, Optional<KeyValue> entry) {
+            this(key, revision, time, entry, Author.UNKNOWN);
+        }
+
+        public Change by(Author writer) {
+            return new Change(key, revision, time, entry, writer);
+        }
+    }
 
     /** Returns what the archive covers, oldest first. Changes between two spans are missing. */
     List<Span> spans() throws IOException;

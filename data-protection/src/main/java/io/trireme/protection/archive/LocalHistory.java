@@ -1,5 +1,6 @@
 package io.trireme.protection.archive;
 
+import io.trireme.apiserver.registry.object.Author;
 import io.trireme.protection.encryption.PastKeys;
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +24,10 @@ final class LocalHistory implements ChangeHistory {
     /** Returns the catalog once it has every acknowledged write. */
     interface Current {
         Catalog await() throws IOException;
+    }
+
+    private interface BlockReader {
+        List<ArchivedChange> read(SegmentReader atBlock, KeyRange keys) throws IOException;
     }
 
     /** Ends the reading of a backup early. */
@@ -64,7 +70,8 @@ final class LocalHistory implements ChangeHistory {
                                             one.key(),
                                             one.revision(),
                                             one.time(),
-                                            one.entry().map(decrypter::decrypt))));
+                                            one.entry().map(decrypter::decrypt),
+                                            one.author())));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
@@ -73,15 +80,47 @@ final class LocalHistory implements ChangeHistory {
     private void visit(Catalog catalog, KeyRange keys, Instant since, Predicate<Change> visitor)
             throws IOException {
         for (Catalog.Chain chain : catalog.chains()) {
-            if (!visit(chain, keys, since, one -> visitor.test(one.change()))) {
+            if (!visit(
+                    chain,
+                    keys,
+                    since,
+                    LocalHistory::withAuthors,
+                    one -> visitor.test(one.change()))) {
                 return;
             }
         }
     }
 
+    /** A transaction is never split between blocks, so a change's author is in its block. */
+    private static List<ArchivedChange> withAuthors(SegmentReader atBlock, KeyRange keys)
+            throws IOException {
+        List<ArchivedChange> changes = atBlock.changes(keys);
+        if (changes.isEmpty()) {
+            return changes;
+        }
+        var authors = new HashMap<Long, Bytes>();
+        for (ArchivedChange record : atBlock.changes(KeyRange.single(Author.KEY))) {
+            record.change()
+                    .entry()
+                    .ifPresent(entry -> authors.put(record.revision(), entry.value()));
+        }
+        return changes.stream()
+                .map(one ->
+                        authors.containsKey(one.revision())
+                                ? new ArchivedChange(
+                                        one.change().by(Author.parse(authors.get(one.revision()))),
+                                        one.leaseSeconds())
+                                : one)
+                .toList();
+    }
+
     /** Visits the changes after a chain's full backup; false if the visitor stopped. */
     private boolean visit(
-            Catalog.Chain chain, KeyRange keys, Instant since, Predicate<ArchivedChange> visitor)
+            Catalog.Chain chain,
+            KeyRange keys,
+            Instant since,
+            BlockReader blocks,
+            Predicate<ArchivedChange> visitor)
             throws IOException {
         long position = chain.full().last();
         for (ArchiveFile segment : chain.segments()) {
@@ -92,7 +131,7 @@ final class LocalHistory implements ChangeHistory {
                                 || reader.block().time().isBefore(since)) {
                             continue;
                         }
-                        for (ArchivedChange one : reader.changes(keys)) {
+                        for (ArchivedChange one : blocks.read(reader, keys)) {
                             if (one.revision() > position
                                     && !one.change().time().isBefore(since)
                                     && !visitor.test(one)) {
@@ -135,7 +174,12 @@ final class LocalHistory implements ChangeHistory {
                     }
                 };
         try (var overlay = new Overlay(files.directory())) {
-            visit(chain, keys, Instant.MIN, one -> one.revision() <= revision && add(overlay, one));
+            visit(
+                    chain,
+                    keys,
+                    Instant.MIN,
+                    SegmentReader::changes,
+                    one -> one.revision() <= revision && add(overlay, one));
             FullBackup.read(
                     chain.full().name(),
                     Files.newInputStream(files.path(chain.full())),

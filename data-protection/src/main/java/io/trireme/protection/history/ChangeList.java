@@ -1,10 +1,14 @@
 package io.trireme.protection.history;
 
+import static java.util.Objects.requireNonNullElse;
+
+import io.trireme.apiserver.registry.object.Author;
+
 import java.time.Instant;
 import java.util.List;
 
 /**
- * The objects that changed, each with its last change, oldest first.
+ * The objects that changed, each with every user's last change, oldest first.
  *
  * @param truncated whether the limit left out older ones
  * @param filtered whether some are left out because the caller may not see them
@@ -19,5 +23,11 @@ public record ChangeList(Coverage archive, List<Item> items, boolean truncated, 
             String name,
             long revision,
             Instant time,
-            String action) {}
+            String action,
+            Author author) {
+        public Item {
+            // Release 0.4.0 sends none.
+            author = requireNonNullElse(author, Author.UNKNOWN);
+        }
+    }
 }

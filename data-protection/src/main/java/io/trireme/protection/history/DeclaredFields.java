@@ -70,4 +70,11 @@ final class DeclaredFields {
                 .anyMatch(entry ->
                         !entry.has("subresource") && entry.path("fieldsV1").has("f:status"));
     }
+
+    /** The declared fields without the object's identity, so equal after an undelete. */
+    static ObjectNode settable(JsonNode object) {
+        ObjectNode declared = (ObjectNode) of(object);
+        declared.withObject("/metadata").remove(List.of("uid", "creationTimestamp"));
+        return declared;
+    }
 }

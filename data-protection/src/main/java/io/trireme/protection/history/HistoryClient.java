@@ -17,18 +17,18 @@ import io.trireme.config.admin.RemoteCluster;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The calls of {@code trireme history} and {@code trireme undelete}, made as the user. */
+/** The calls of {@code trireme history}, {@code undelete} and {@code revert}, made as the user. */
 public final class HistoryClient implements AutoCloseable {
     /** The field manager of an object until its undelete is finished. */
     static final String MANAGER = "trireme-undelete";
@@ -70,11 +70,36 @@ public final class HistoryClient implements AutoCloseable {
 
     public ObjectHistory versions(HistoryQuery query, boolean showSecrets)
             throws IOException, InterruptedException {
+        return read(target(query, showSecrets), ObjectHistory.class);
+    }
+
+    /** Returns the whole object as it was at a revision. */
+    public JsonNode version(HistoryQuery query, long revision, boolean showSecrets)
+            throws IOException, InterruptedException {
+        JsonNode response =
+                read(target(query, showSecrets) + "&revision=" + revision, JsonNode.class);
+        if (!response.has("object")) {
+            throw new IOException("the server's release cannot return a whole version; upgrade it");
+        }
+        return response.get("object");
+    }
+
+    private static String target(HistoryQuery query, boolean showSecrets) {
+        return (showSecrets ? HistoryRoutes.WITH_SECRETS : HistoryRoutes.HISTORY)
+                + "?"
+                + query.encoded();
+    }
+
+    /**
+     * Returns the plan for the query's object, or else for its user.
+     *
+     * @param revision of the object's version to return to; 0 for the one before the last change
+     */
+    public RevertPlan planRevert(HistoryQuery query, long revision)
+            throws IOException, InterruptedException {
         return read(
-                (showSecrets ? HistoryRoutes.WITH_SECRETS : HistoryRoutes.HISTORY)
-                        + "?"
-                        + query.encoded(),
-                ObjectHistory.class);
+                HistoryRoutes.REVERT_PLAN + "?" + query.encoded() + "&revision=" + revision,
+                RevertPlan.class);
     }
 
     public ChangeList list(HistoryQuery query) throws IOException, InterruptedException {
@@ -91,8 +116,7 @@ public final class HistoryClient implements AutoCloseable {
         String target =
                 HistoryRoutes.UNDELETE_PLAN
                         + "?"
-                        + new HistoryQuery(kind, namespace, name, Instant.EPOCH, false, false, 1)
-                                .encoded()
+                        + HistoryQuery.of(kind, namespace, name).encoded()
                         + "&revision=";
         Request<UndeletePlan> request = server -> readPlan(server, target + revision);
         UndeletePlan latest = read(request);
@@ -236,23 +260,36 @@ public final class HistoryClient implements AutoCloseable {
     JsonNode create(String objectPath, JsonNode object) throws InterruptedException {
         return write(
                 "POST",
-                objectPath.substring(0, objectPath.lastIndexOf('/')),
+                objectPath.substring(0, objectPath.lastIndexOf('/')) + "?fieldManager=" + MANAGER,
                 "application/json",
                 object);
     }
 
     /** Sends a merge patch that applies only to the version that was read. */
     JsonNode patch(String path, JsonNode read, ObjectNode patch) throws InterruptedException {
+        return patch(path, read, patch, MANAGER);
+    }
+
+    JsonNode patch(String path, JsonNode read, ObjectNode patch, String manager)
+            throws InterruptedException {
         patch.withObject("/metadata").set("resourceVersion", read.at("/metadata/resourceVersion"));
-        return write("PATCH", path, "application/merge-patch+json", patch);
+        return write(
+                "PATCH", path + "?fieldManager=" + manager, "application/merge-patch+json", patch);
+    }
+
+    /** Deletes only the version that was read, and its dependents. */
+    void delete(String path, JsonNode read) throws InterruptedException {
+        ObjectNode options =
+                JsonNodeFactory.instance.objectNode().put("propagationPolicy", "Background");
+        options.putObject("preconditions")
+                .set("resourceVersion", read.at("/metadata/resourceVersion"));
+        var _ = write("DELETE", path, "application/json", options);
     }
 
     private JsonNode write(String method, String path, String type, JsonNode body)
             throws InterruptedException {
         var headers = new TreeMap<>(Map.of("accept", "application/json", "content-type", type));
-        return send(
-                transport,
-                new ApiCall(method, path + "?fieldManager=" + MANAGER, headers, Json.write(body)));
+        return send(transport, new ApiCall(method, path, headers, Json.write(body)));
     }
 
     /**

@@ -1,9 +1,13 @@
 package io.trireme.protection.history;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+
 import io.trireme.api.codec.Json;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.registry.cache.StorageKeys;
+import io.trireme.apiserver.registry.object.Author;
 import io.trireme.protection.archive.ChangeHistory;
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
@@ -12,6 +16,7 @@ import io.trireme.store.Revision;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -21,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -71,6 +77,9 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
         }
 
         private void add(Step step, Consumer<Step> place) {
+            if (!query.selects(step.change())) {
+                return;
+            }
             if (!query.all()
                     && DeclaredFields.of(tree(step.before()))
                             .equals(DeclaredFields.of(tree(step.change().entry())))) {
@@ -139,6 +148,36 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
                 window.statusOnly);
     }
 
+    /**
+     * Returns an object as it was at a revision, without its managed fields.
+     *
+     * @throws ApiStatusException 404 if it did not exist, or the archive does not tell
+     */
+    JsonNode version(ObjectId object, Revision revision, boolean showSecrets) throws IOException {
+        ObjectNode found =
+                DeclaredFields.copyForMetadata(tree(Optional.of(require(object, revision))));
+        found.withObject("/metadata").remove("managedFields");
+        return object.is("secrets") && !showSecrets ? ObjectDiff.hidden(found, found, "") : found;
+    }
+
+    KeyValue require(ObjectId object, Revision revision) throws IOException {
+        Revision visible = permissions.require(object);
+        Optional<KeyValue> found =
+                find(object, revision).filter(entry -> !visible.isAfter(entry.modified()));
+        if (found.isEmpty()) {
+            throw new ApiStatusException(
+                    ApiStatus.bare(
+                            404,
+                            "NotFound",
+                            "%s has no version at revision %s; %s"
+                                    .formatted(
+                                            object,
+                                            revision.value(),
+                                            Coverage.of(history.spans()).describe())));
+        }
+        return found.get();
+    }
+
     private Optional<KeyValue> predecessor(ObjectId object, ChangeHistory.Change change)
             throws IOException {
         return action(change).equals("created")
@@ -171,6 +210,7 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
                 change.revision().value(),
                 change.time(),
                 marked ? "terminating" : action(change),
+                change.author(),
                 marked ? "" : FieldManagers.writer(before, after),
                 all
                         ? ObjectDiff.of(before, after, hideValues)
@@ -178,7 +218,7 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
                                 DeclaredFields.of(before), DeclaredFields.of(after), hideValues));
     }
 
-    private static JsonNode tree(Optional<KeyValue> entry) {
+    static JsonNode tree(Optional<KeyValue> entry) {
         return entry.map(one -> Json.parse(one.value().array())).orElse(MissingNode.getInstance());
     }
 
@@ -188,9 +228,15 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
                 .orElse("deleted");
     }
 
-    /** The last change of each of the objects that changed last. */
+    private record Row(ObjectId object, Author author) {}
+
+    /** The last change of each user to each of the objects that changed last. */
     private final class Listing {
-        private final LinkedHashMap<ObjectId, ChangeList.Item> items = new LinkedHashMap<>();
+        private final LinkedHashMap<Row, ChangeList.Item> items = new LinkedHashMap<>();
+
+        /** The objects of the rows with a known author. Reports of their status add no row. */
+        private final Multiset<ObjectId> authored = HashMultiset.create();
+
         private boolean truncated;
         private boolean filtered;
 
@@ -199,42 +245,63 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
                 filtered = true;
                 return;
             }
-            items.putLast(
-                    object,
+            var row = new Row(object, change.author());
+            boolean known = !change.author().equals(Author.UNKNOWN);
+            if (!known && change.entry().isPresent() && authored.contains(object)) {
+                return;
+            }
+            var item =
                     new ChangeList.Item(
                             object.resource().toString(),
                             object.namespace(),
                             object.name(),
                             change.revision().value(),
                             change.time(),
-                            action(change)));
+                            action(change),
+                            change.author());
+            if (items.putLast(row, item) == null && known) {
+                authored.add(object);
+            }
             if (items.size() > limit) {
-                items.pollFirstEntry();
+                Row oldest = items.pollFirstEntry().getKey();
+                if (!oldest.author().equals(Author.UNKNOWN)) {
+                    authored.remove(oldest.object());
+                }
                 truncated = true;
             }
         }
     }
 
-    ChangeList list(Optional<Kinds.Kind> kind, HistoryQuery query) throws IOException {
-        KeyRange keys =
-                kind.map(one ->
-                                StorageKeys.prefix(
-                                        one.stored(), one.namespaced() ? query.namespace() : ""))
-                        .map(prefix -> KeyRange.prefix(Bytes.utf8(prefix)))
-                        .orElse(ObjectId.ALL);
-        var listing = new Listing();
+    /** Visits the changes that a query selects, of one kind or of all but the noisy ones. */
+    void select(
+            Optional<Kinds.Kind> kind,
+            HistoryQuery query,
+            BiConsumer<ObjectId, ChangeHistory.Change> visitor)
+            throws IOException {
         history.changes(
-                keys,
+                keys(kind, query),
                 query.since(),
                 change -> {
-                    if (!query.deleted() || change.entry().isEmpty()) {
+                    if (query.selects(change) && (!query.deleted() || change.entry().isEmpty())) {
                         ObjectId.find(change.key())
                                 .filter(object ->
                                         kind.isPresent() || isListed(object, query.namespace()))
-                                .ifPresent(object -> listing.add(object, change, query.limit()));
+                                .ifPresent(object -> visitor.accept(object, change));
                     }
                     return true;
                 });
+    }
+
+    static KeyRange keys(Optional<Kinds.Kind> kind, HistoryQuery query) {
+        return kind.map(one ->
+                        StorageKeys.prefix(one.stored(), one.namespaced() ? query.namespace() : ""))
+                .map(prefix -> KeyRange.prefix(Bytes.utf8(prefix)))
+                .orElse(ObjectId.ALL);
+    }
+
+    ChangeList list(Optional<Kinds.Kind> kind, HistoryQuery query) throws IOException {
+        var listing = new Listing();
+        select(kind, query, (object, change) -> listing.add(object, change, query.limit()));
         return new ChangeList(
                 Coverage.of(history.spans()),
                 List.copyOf(listing.items.values()),

@@ -24,6 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -36,6 +37,7 @@ public final class HistoryRoutes implements Feature {
     public static final String HISTORY = "/trireme/v1/history";
     static final String WITH_SECRETS = "/trireme/v1/history/with-secrets";
     static final String UNDELETE_PLAN = "/trireme/v1/history/undelete-plan";
+    static final String REVERT_PLAN = "/trireme/v1/history/revert-plan";
 
     private final ChangeHistory history;
     private final ResourceCatalog catalog;
@@ -68,7 +70,7 @@ public final class HistoryRoutes implements Feature {
     @Override
     public ApiHandler before(ApiHandler otherPaths) {
         return (request, info, user) ->
-                List.of(HISTORY, WITH_SECRETS, UNDELETE_PLAN).contains(request.path())
+                List.of(HISTORY, WITH_SECRETS, UNDELETE_PLAN, REVERT_PLAN).contains(request.path())
                         ? handle(request, user)
                         : otherPaths.handle(request, info, user);
     }
@@ -102,8 +104,12 @@ public final class HistoryRoutes implements Feature {
                         : Optional.of(kinds.require(query.kind()));
         var reader = new HistoryReader(history, permissions);
         boolean plan = request.path().equals(UNDELETE_PLAN);
+        boolean revert = request.path().equals(REVERT_PLAN);
         if (query.name().isEmpty()) {
-            if (plan) {
+            if (revert && !query.user().isEmpty()) {
+                return json(new RevertPlanner(history, permissions).ofUser(kind, query));
+            }
+            if (plan || revert) {
                 throw new ApiStatusException(
                         ApiStatus.badRequest("a plan needs a kind and a name"));
             }
@@ -114,12 +120,21 @@ public final class HistoryRoutes implements Feature {
                         .object(
                                 query.namespace().isEmpty() ? "default" : query.namespace(),
                                 query.name());
-        if (!plan) {
-            return json(reader.versions(object, query, request.path().equals(WITH_SECRETS)));
-        }
         long revision = HistoryQuery.number(request.query(), "revision", 0);
+        Optional<Revision> chosen =
+                revision == 0 ? Optional.empty() : Optional.of(new Revision(revision));
+        if (revert) {
+            return json(new RevertPlanner(history, permissions).ofObject(object, chosen));
+        }
+        if (!plan) {
+            boolean showSecrets = request.path().equals(WITH_SECRETS);
+            return json(
+                    chosen.isPresent()
+                            ? Map.of("object", reader.version(object, chosen.get(), showSecrets))
+                            : reader.versions(object, query, showSecrets));
+        }
         var planner = new UndeletePlanner(history, kinds, permissions, objects);
-        var outline = planner.plan(object, revision == 0 ? Revision.MAX : new Revision(revision));
+        var outline = planner.plan(object, chosen.orElse(Revision.MAX));
         return new ApiReply.Streaming(
                 200, headers("application/jsonl"), client -> send(planner, outline, client));
     }

@@ -2,6 +2,8 @@ package io.trireme.protection.history;
 
 import static io.trireme.api.text.TerminalText.printable;
 
+import io.trireme.apiserver.registry.object.Author;
+
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -26,7 +28,7 @@ public final class HistoryText {
                             + history.statusOnly()
                             + ". Pass --all to see them.\n");
         } else if (history.versions().isEmpty()) {
-            text.append("The object exists, and has not changed in that time.\n");
+            text.append("The object exists, and no such change is recorded.\n");
         }
         if (history.omitted() > 0) {
             text.append(
@@ -41,9 +43,7 @@ public final class HistoryText {
                                     time(version.time(), zone),
                                     version.revision(),
                                     version.action(),
-                                    version.manager().isEmpty()
-                                            ? ""
-                                            : " by " + printable(version.manager())));
+                                    printable(writer(version))));
             if (version.diff().isEmpty()) {
                 text.append("  (no field changed)\n");
             }
@@ -52,6 +52,11 @@ public final class HistoryText {
                     .forEach(line -> text.append("  ").append(printable(line)).append('\n'));
         }
         return text.toString();
+    }
+
+    private static String writer(ObjectHistory.Version version) {
+        return (version.author().equals(Author.UNKNOWN) ? "" : " by " + version.author())
+                + (version.manager().isEmpty() ? "" : " with " + version.manager());
     }
 
     public static String of(ChangeList list, Instant since, ZoneId zone) {
@@ -66,7 +71,7 @@ public final class HistoryText {
             return text + "Nothing was found.\n";
         }
         var rows = new ArrayList<List<String>>();
-        rows.add(List.of("TIME", "REVISION", "CHANGE", "KIND", "NAMESPACE", "NAME"));
+        rows.add(List.of("TIME", "REVISION", "CHANGE", "KIND", "NAMESPACE", "NAME", "USER"));
         for (var item : list.items()) {
             rows.add(
                     List.of(
@@ -75,7 +80,8 @@ public final class HistoryText {
                             item.action(),
                             item.resource(),
                             item.namespace().isEmpty() ? "-" : item.namespace(),
-                            item.name()));
+                            item.name(),
+                            item.author().equals(Author.UNKNOWN) ? "-" : item.author().toString()));
         }
         String format =
                 IntStream.range(0, rows.getFirst().size() - 1)

@@ -91,7 +91,7 @@ final class ObjectDiff {
     }
 
     /** Masks a Secret's values as {@code kubectl diff} does, so that a change still shows. */
-    private static JsonNode hidden(JsonNode secret, JsonNode other, String side) {
+    static JsonNode hidden(JsonNode secret, JsonNode other, String side) {
         JsonNode copy = secret.deepCopy();
         for (String field : List.of("/data", "/metadata/annotations")) {
             for (var entry : secret.at(field).properties()) {

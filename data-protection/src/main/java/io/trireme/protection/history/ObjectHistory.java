@@ -1,5 +1,9 @@
 package io.trireme.protection.history;
 
+import static java.util.Objects.requireNonNullElse;
+
+import io.trireme.apiserver.registry.object.Author;
+
 import java.time.Instant;
 import java.util.List;
 
@@ -23,5 +27,15 @@ public record ObjectHistory(
      * @param diff from the version before, as a unified diff of YAML
      */
     public record Version(
-            long revision, Instant time, String action, String manager, String diff) {}
+            long revision,
+            Instant time,
+            String action,
+            Author author,
+            String manager,
+            String diff) {
+        public Version {
+            // Release 0.4.0 sends none.
+            author = requireNonNullElse(author, Author.UNKNOWN);
+        }
+    }
 }

@@ -1,5 +1,5 @@
 /**
- * The history of API objects, and undelete. Both read the past only through {@link
+ * The history of API objects, revert and undelete. All read the past only through {@link
  * io.trireme.protection.archive.ChangeHistory}.
  *
  * <p>{@link io.trireme.protection.history.HistoryRoutes} run in the server, on the request's

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.Json;
 import io.trireme.api.codec.YamlTrees;
+import io.trireme.apiserver.registry.object.Author;
 import io.trireme.protection.archive.ChangeHistory;
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
@@ -26,6 +27,13 @@ import java.util.function.Predicate;
 final class FakeHistory implements ChangeHistory {
     private final List<Change> changes = new ArrayList<>();
     private final Map<Bytes, KeyValue> live = new HashMap<>();
+
+    private Author author = Author.UNKNOWN;
+
+    /** Sets who makes the following changes. */
+    void as(String user) {
+        author = new Author(user, "", "");
+    }
 
     static JsonNode tree(String yaml) {
         return YamlTrees.parse(yaml.getBytes(UTF_8)).value();
@@ -56,13 +64,14 @@ final class FakeHistory implements ChangeHistory {
                         old == null ? revision : old.created(),
                         revision,
                         old == null ? 1 : old.version() + 1));
-        changes.add(new Change(key, revision, time(revision), Optional.of(live.get(key))));
+        changes.add(new Change(key, revision, time(revision), Optional.of(live.get(key)), author));
     }
 
     void delete(String key) {
         Bytes bytes = id(key).key().start();
         live.remove(bytes);
-        changes.add(new Change(bytes, last().next(), time(last().next()), Optional.empty()));
+        changes.add(
+                new Change(bytes, last().next(), time(last().next()), Optional.empty(), author));
     }
 
     private Revision last() {

@@ -197,9 +197,9 @@ final class HistoryReaderTest {
                 Changes since 1970-01-01T00:00:01Z, when the archive begins.
                 Only the newest are shown. Raise --limit, or name a kind or namespace.
 
-                TIME                  REVISION  CHANGE   KIND     NAMESPACE  NAME
-                1970-01-01T00:00:04Z  4         created  pods     a          p?
-                1970-01-01T00:00:07Z  7         deleted  secrets  a          s
+                TIME                  REVISION  CHANGE   KIND     NAMESPACE  NAME  USER
+                1970-01-01T00:00:04Z  4         created  pods     a          p?    -
+                1970-01-01T00:00:07Z  7         deleted  secrets  a          s     -
                 """,
                 HistoryText.of(list, Instant.EPOCH, ZoneOffset.UTC));
     }

@@ -38,6 +38,8 @@ final class LifeSimulationTest {
 
         assertEquals(
                 List.of(
+                        StepTypes.REVERT_CHANGE,
+                        StepTypes.REVOKE_USER,
                         StepTypes.VOLUME_BACKUP,
                         StepTypes.VOLUME_MOVE,
                         StepTypes.VOLUME_RESTORE,

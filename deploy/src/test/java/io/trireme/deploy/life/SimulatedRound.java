@@ -264,6 +264,12 @@ final class SimulatedRound {
         }
 
         @Override
+        public void revokeCertificate(String user, String certificate, String key) {
+            throw new UnsupportedOperationException(
+                    "the simulation has no step that revokes a user");
+        }
+
+        @Override
         public void revokeCredentials(Duration issuedBefore) {
             throw new AssertionError("the simulated rotation tracks its own credentials");
         }

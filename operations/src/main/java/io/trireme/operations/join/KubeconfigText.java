@@ -3,6 +3,7 @@ package io.trireme.operations.join;
 import io.trireme.api.text.Sha256;
 
 import java.util.Base64;
+import java.util.Optional;
 
 /**
  * Kubeconfigs for one cluster that contain their certificates. Their entries are named after the
@@ -29,17 +30,26 @@ public final class KubeconfigText {
     }
 
     public String withCertificate(String user, byte[] certificate, byte[] key) {
+        return withCertificate(user, certificate, key, Optional.empty());
+    }
+
+    /**
+     * @param namespace the context's default
+     */
+    public String withCertificate(
+            String user, byte[] certificate, byte[] key, Optional<String> namespace) {
         return withUser(
                 user,
                 "client-certificate-data: %s\n    client-key-data: %s"
-                        .formatted(base64(certificate), base64(key)));
+                        .formatted(base64(certificate), base64(key)),
+                namespace);
     }
 
     public String withToken(String user, String token) {
-        return withUser(user, "token: " + quoted(token));
+        return withUser(user, "token: " + quoted(token), Optional.empty());
     }
 
-    private String withUser(String user, String credentials) {
+    private String withUser(String user, String credentials, Optional<String> namespace) {
         return cluster(name)
                 + """
                 users:
@@ -50,10 +60,14 @@ public final class KubeconfigText {
                 - name: %1$s
                   context:
                     cluster: %3$s
-                    user: %1$s
+                    user: %1$s%4$s
                 current-context: %1$s
                 """
-                        .formatted(quoted(user + "@" + name), credentials, name);
+                        .formatted(
+                                quoted(user + "@" + name),
+                                credentials,
+                                name,
+                                namespace.map(one -> "\n    namespace: " + quoted(one)).orElse(""));
     }
 
     private String cluster(String entry) {

@@ -9,6 +9,7 @@ import io.trireme.controllers.ClusterKeys;
 import io.trireme.controllers.ControllerManager;
 import io.trireme.controllers.ControllerManagerConfig;
 import io.trireme.election.ElectionConfig;
+import io.trireme.operations.certificates.UserRecords;
 import io.trireme.operations.status.OwnHealth;
 import io.trireme.scheduler.Scheduler;
 import io.trireme.scheduler.SchedulerConfig;
@@ -59,11 +60,15 @@ public final class Roles implements OwnHealth.Components, AutoCloseable {
             Members members,
             HealthFeed health,
             Function<String, ApiClient> clients,
+            UserRecords users,
             Runnable beforeControllers) {
         private ClusterKeys keys() {
             ClusterKeys keys = controllers.cluster().keys();
             return new ClusterKeys(
-                    keys.certificates().map(signer -> new SignerWithMembers(signer, members::all)),
+                    keys.certificates()
+                            .map(signer ->
+                                    new SignerWithMembers(
+                                            new RecordingSigner(signer, users), members::all)),
                     keys.tokens(),
                     keys.cas());
         }

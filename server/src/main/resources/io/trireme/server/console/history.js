@@ -9,9 +9,10 @@ import { commandLine, panel, status, table } from "./parts.js";
 /** @import {Failure} from "./model.js" */
 /** @typedef {{since: string, gaps: {from: string, to: string}[]}} Coverage */
 /** @typedef {{resource: string, namespace: string, name: string}} Target */
-/** @typedef {Target & {revision: number, time: string, action: string}} Item */
+/** @typedef {{user?: string, impersonator?: string, pod?: string}} Author */
+/** @typedef {Target & {revision: number, time: string, action: string, author?: Author}} Item */
 /** @typedef {{archive: Coverage, items: Item[], truncated: boolean, filtered: boolean}} ChangeList */
-/** @typedef {{revision: number, time: string, action: string, manager: string, diff: string}} Version */
+/** @typedef {{revision: number, time: string, action: string, author?: Author, manager: string, diff: string}} Version */
 /** @typedef {{versions: Version[], omitted: number, statusOnly: number}} ObjectHistory */
 /** @typedef {{kind: string, namespace: string, name: string, hours: number}} Scope */
 /** @typedef {Scope & {deleted: boolean, all: boolean}} Filter */
@@ -182,6 +183,12 @@ function pending(failure) {
     return h("p.empty", {}, failure ? status("unknown", capitalized(failure.message)) : "Loading…");
 }
 
+/** @param {Author} [author] */
+function writer({ user, impersonator, pod } = {}) {
+    const where = pod ? ` in pod ${pod}` : "";
+    return user ? `by ${user}${where}${impersonator ? `, impersonated by ${impersonator}` : ""}` : "";
+}
+
 /** @param {Target} target */
 function label({ resource, namespace, name }) {
     return `${resource} ${namespace ? `${namespace}/` : ""}${name}`;
@@ -213,7 +220,10 @@ function changes({ value, failure }, open, now) {
             h("small", {}, item.resource),
         ],
         item.namespace || UNKNOWN,
-        h(`span.${item.action === "deleted" ? "removed" : "plain"}`, {}, capitalized(item.action)),
+        [
+            h(`span.${item.action === "deleted" ? "removed" : "plain"}`, {}, capitalized(item.action)),
+            Boolean(item.author?.user) && h("small", {}, writer(item.author)),
+        ],
     ]);
     const notes = [
         `The archive begins at ${time(value.archive.since)}.`,
@@ -271,7 +281,7 @@ export function undeleteCommand({ resource, namespace, name }) {
  * @param {Version} one
  * @param {number} now
  */
-function version({ revision, time, action, manager, diff }, now) {
+function version({ revision, time, action, author, manager, diff }, now) {
     /** @type {Record<string, string>} */
     const styles = { "+": "added", "-": "removed", "@": "hunk" };
     const lines = (diff.trimEnd() || "@@ no field changed @@")
@@ -283,7 +293,7 @@ function version({ revision, time, action, manager, diff }, now) {
         h(
             "h3",
             {},
-            `${capitalized(action)}${manager ? ` by ${manager}` : ""}`,
+            [capitalized(action), writer(author), manager && `with ${manager}`].filter(Boolean).join(" "),
             h("small", {}, `${clock(Date.parse(time), now)} · revision ${revision}`),
         ),
         h("pre", { tabindex: 0 }, lines),

@@ -4,6 +4,7 @@ import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.registry.cache.StorePages;
 import io.trireme.store.Bytes;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.Compare;
 import io.trireme.store.KeyRange;
 import io.trireme.store.LeaseId;
@@ -122,6 +123,9 @@ public final class ObjectStorage {
         var then = new ArrayList<Operation>();
         then.add(main);
         then.addAll(attached.operations());
+        attached.author()
+                .filter(_ -> store.clusterVersion().isAtLeast(ClusterVersion.AUTHORS))
+                .ifPresent(author -> then.add(new Operation.Put(Author.KEY, author.encode())));
         var otherwise = new ArrayList<Operation>();
         otherwise.add(new Operation.Get(KeyRange.single(key), 1));
         fence.ifPresent(f -> otherwise.add(new Operation.Get(KeyRange.single(f.key()), 1)));

@@ -197,7 +197,7 @@ public final class Creation {
                     key,
                     Revision.ZERO,
                     json,
-                    attached.and(unchanged),
+                    attached.and(unchanged).by(context.findAuthor()),
                     context.fence(),
                     () -> OverQuotaWrites.allowsCreate(context, json))) {
                 case ObjectStorage.Outcome.Committed(var revision) -> {

@@ -318,7 +318,13 @@ public final class Deletion {
         var key = context.resource().key(context.namespace(), context.name());
         var attached =
                 context.resource().effects().of(Optional.of(before), Optional.of(after), false);
-        return storage.put(key, look.revision(), json, attached, context.fence(), () -> true)
+        return storage.put(
+                                key,
+                                look.revision(),
+                                json,
+                                attached.by(context.findAuthor()),
+                                context.fence(),
+                                () -> true)
                         instanceof ObjectStorage.Outcome.Committed(Revision revision)
                 ? Optional.of(StoredObject.of(json, revision))
                 : Optional.empty();
@@ -355,7 +361,11 @@ public final class Deletion {
         var resource = context.resource();
         var key = resource.key(context.namespace(), context.name());
         var attached = resource.effects().of(Optional.of(object), Optional.empty(), false);
-        return storage.delete(key, stored.revision(), attached, context.fence())
+        return storage.delete(
+                                key,
+                                stored.revision(),
+                                attached.by(context.findAuthor()),
+                                context.fence())
                         instanceof ObjectStorage.Outcome.Committed
                 ? Optional.of(new Deleted(stored, true))
                 : Optional.empty();

@@ -196,7 +196,7 @@ public final class Updating {
                 key,
                 live.revision(),
                 json,
-                attached,
+                attached.by(context.findAuthor()),
                 context.fence(),
                 () -> OverQuotaWrites.allowsUpdate(context, live, json))) {
             case ObjectStorage.Outcome.Committed(var revision) ->
@@ -291,7 +291,11 @@ public final class Updating {
         var key = resource.key(context.namespace(), context.name());
         var attached = resource.effects().of(Optional.of(before), Optional.empty(), false);
         return new Step.Write<>(() ->
-                storage.delete(key, live.revision(), attached, context.fence())
+                storage.delete(
+                                        key,
+                                        live.revision(),
+                                        attached.by(context.findAuthor()),
+                                        context.fence())
                                 instanceof ObjectStorage.Outcome.Committed
                         ? Optional.of(shown)
                         : Optional.empty());

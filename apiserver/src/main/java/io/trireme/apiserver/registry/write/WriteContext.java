@@ -10,6 +10,7 @@ import io.trireme.apiserver.User;
 import io.trireme.apiserver.registry.admission.AdmissionRequest;
 import io.trireme.apiserver.registry.admission.AdmissionRequest.Operation;
 import io.trireme.apiserver.registry.admission.AdmissionRequest.Target;
+import io.trireme.apiserver.registry.object.Author;
 import io.trireme.apiserver.registry.object.Fence;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.Warnings;
@@ -163,6 +164,22 @@ public record WriteContext(
     boolean isSystemLease() {
         return resource.is("coordination.k8s.io", "leases")
                 && (namespace.equals("kube-system") || namespace.equals("kube-node-lease"));
+    }
+
+    /**
+     * Heartbeats, Events and programs' reports of status are most of the writes, and get no record.
+     */
+    Optional<Author> findAuthor() {
+        boolean report =
+                subresource.equals("status")
+                        || subresource.equals("binding")
+                        || resource.is("", "endpoints");
+        boolean routine =
+                resource.is("coordination.k8s.io", "leases")
+                        || resource.is("", "events")
+                        || resource.is("events.k8s.io", "events")
+                        || (report && user.name().startsWith("system:"));
+        return routine ? Optional.empty() : Optional.of(Author.of(user));
     }
 
     public boolean dryRun() {

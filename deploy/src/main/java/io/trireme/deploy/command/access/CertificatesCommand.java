@@ -35,8 +35,14 @@ import java.util.stream.Stream;
  */
 @Command(
         name = "certificates",
-        description = "Shows and renews the servers' certificates, and rotates the CAs.",
-        subcommands = {RotateCaCommand.class, RenewKubeconfigCommand.class},
+        description =
+                "Shows and renews the servers' certificates, revokes those of users, and rotates the CAs.",
+        subcommands = {
+            UserCertificatesCommand.class,
+            RevokeCommand.class,
+            RotateCaCommand.class,
+            RenewKubeconfigCommand.class
+        },
         mixinStandardHelpOptions = true)
 public final class CertificatesCommand extends CommandGroup {
     @Mixin private ClusterTarget cluster;

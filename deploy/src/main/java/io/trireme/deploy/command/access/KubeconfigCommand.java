@@ -3,6 +3,11 @@ package io.trireme.deploy.command.access;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.YamlTrees;
+import io.trireme.api.names.Names;
+import io.trireme.api.users.UserCertificates;
+import io.trireme.client.ApiClientException;
+import io.trireme.client.ApiUnreachableException;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.ShellText;
@@ -14,6 +19,7 @@ import io.trireme.deploy.command.ClusterTarget;
 import io.trireme.deploy.command.Lifetime;
 import io.trireme.deploy.command.OwnCluster;
 import io.trireme.deploy.command.ReportFormat;
+import io.trireme.operations.certificates.UserRecords;
 import io.trireme.operations.join.KubeconfigText;
 
 import picocli.CommandLine.Command;
@@ -37,7 +43,7 @@ import java.util.concurrent.Callable;
         name = "kubeconfig",
         description = {
             "Prints a kubeconfig with a client certificate, by default the administrator's.",
-            "A certificate cannot be revoked: give people their own user, grant its rights with RBAC, and keep --ttl short."
+            "Give people their own user, and grant its rights with RBAC. `trireme certificates revoke` can shut out such a user, but not the administrator."
         },
         sortOptions = false,
         mixinStandardHelpOptions = true)
@@ -46,6 +52,8 @@ public final class KubeconfigCommand implements Callable<Integer> {
 
     /** The certificate ends with the CA's in any case. */
     private static final Duration UNLIMITED = Duration.ofDays(36_500);
+
+    private static final Duration RECORD_TIMEOUT = Duration.ofSeconds(5);
 
     @Spec private CommandSpec spec;
 
@@ -75,11 +83,21 @@ public final class KubeconfigCommand implements Callable<Integer> {
                     "the address in the kubeconfig, such as a load balancer's (default: the virtual IP, or this server's)")
     private String server;
 
+    @Option(
+            names = {"-n", "--namespace"},
+            paramLabel = "NAME",
+            description = "the namespace that kubectl uses by default")
+    private Optional<String> namespace = Optional.empty();
+
     @Mixin private ClusterTarget cluster;
     @Mixin private ReportFormat output;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
+        if (namespace.filter(name -> !Names.dns1123Label(name).isEmpty()).isPresent()) {
+            throw new ParameterException(
+                    spec.commandLine(), "--namespace is not a valid name of a namespace");
+        }
         if (user == null
                 ? !groups.isEmpty()
                 : user.isBlank() || groups.stream().anyMatch(String::isBlank)) {
@@ -102,10 +120,31 @@ public final class KubeconfigCommand implements Callable<Integer> {
                 kubeconfig.withCertificate(
                         subject.commonName(),
                         issued.certificate().getBytes(UTF_8),
-                        issued.key().getBytes(UTF_8));
+                        issued.key().getBytes(UTF_8),
+                        namespace);
+        if (UserCertificates.isRevocable(subject.commonName())) {
+            record(issued);
+        }
         output.print(
                 spec.commandLine().getOut(), YamlTrees.parse(text.getBytes(UTF_8)).value(), text);
         return 0;
+    }
+
+    /**
+     * The command also works while the cluster is down, and a revocation does not need the record.
+     */
+    private void record(UserCertificate issued) throws InterruptedException {
+        try (var client = cluster.client(RECORD_TIMEOUT)) {
+            new UserRecords(client::api, InstantSource.system())
+                    .add(Pem.certificates(issued.certificate().getBytes(UTF_8)).getFirst());
+        } catch (ApiClientException | ApiUnreachableException e) {
+            spec.commandLine()
+                    .getErr()
+                    .printf(
+                            "warning: the certificate was not recorded, so `trireme certificates list` lacks it, and it is rejected if the user was revoked in the last 5 minutes: %s%n",
+                            e.getMessage())
+                    .flush();
+        }
     }
 
     private HostPort address(OwnCluster own) throws IOException {

@@ -1,9 +1,10 @@
 package io.trireme.deploy.command.backup;
 
-import io.trireme.config.ConfigException;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.apiserver.YamlText;
 import io.trireme.deploy.command.ClusterTarget;
 import io.trireme.deploy.command.ReportFormat;
-import io.trireme.protection.archive.RestoreTarget;
 import io.trireme.protection.history.ChangeList;
 import io.trireme.protection.history.HistoryClient;
 import io.trireme.protection.history.HistoryQuery;
@@ -18,6 +19,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -31,7 +34,7 @@ import java.util.function.Supplier;
         name = "history",
         description = {
             "Shows an object's versions, or what changed or was deleted.",
-            "Each version has its time, field manager and diff. Without a name, it lists objects.",
+            "Each version has its time, user, field manager and diff. Without a name, it lists each user's last change of each object.",
             "Unless you ask for them, a list leaves out Events, Leases and the namespaces of `trireme check`."
         },
         mixinStandardHelpOptions = true)
@@ -58,6 +61,24 @@ public final class HistoryCommand implements Callable<Integer> {
             description =
                     "such as 2h, 14:30 or an RFC 3339 time (default: the start of the archive)")
     private Optional<String> since = Optional.empty();
+
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            description = "in the same forms as --since (default: now)")
+    private Optional<String> until = Optional.empty();
+
+    @Option(
+            names = "--user",
+            paramLabel = "NAME",
+            description = "show only what this user changed, also while impersonating another")
+    private String user = "";
+
+    @Option(
+            names = "--revision",
+            paramLabel = "N",
+            description = "print the whole object as it was at this revision, as YAML")
+    private Optional<Long> revision = Optional.empty();
 
     @Option(names = "--deleted", description = "list only objects that were deleted")
     private boolean deleted;
@@ -97,8 +118,17 @@ public final class HistoryCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--all shows an object's versions, so it needs a name");
         }
+        if (revision.isPresent() && (list || revision.get() < 1)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--revision needs a kind, a name and a number above 0");
+        }
         ZoneId zone = ZoneId.systemDefault();
-        Instant start = since.map(text -> parseSince(text, zone)).orElse(Instant.EPOCH);
+        Instant start =
+                since.map(text -> PastTime.parse(spec, "--since", text)).orElse(Instant.EPOCH);
+        Instant end = until.map(text -> PastTime.parse(spec, "--until", text)).orElse(Instant.MAX);
+        if (end.isBefore(start)) {
+            throw new ParameterException(spec.commandLine(), "--until is before --since");
+        }
 
         var query =
                 new HistoryQuery(
@@ -106,6 +136,8 @@ public final class HistoryCommand implements Callable<Integer> {
                         namespace.orElse(list ? "" : cluster.namespace()),
                         object.name(),
                         start,
+                        end,
+                        user,
                         deleted,
                         all,
                         limit);
@@ -113,21 +145,15 @@ public final class HistoryCommand implements Callable<Integer> {
             if (list) {
                 ChangeList changes = client.list(query);
                 print(changes, () -> HistoryText.of(changes, start, zone));
+            } else if (revision.isPresent()) {
+                JsonNode version = client.version(query, revision.get(), showSecrets);
+                print(version, () -> new String(YamlText.write(version), UTF_8));
             } else {
                 ObjectHistory versions = client.versions(query, showSecrets);
                 print(versions, () -> HistoryText.of(versions, start, zone));
             }
         }
         return 0;
-    }
-
-    private Instant parseSince(String text, ZoneId zone) {
-        String time = text.strip().matches("[0-9][0-9a-z.]*[a-z]") ? text + " ago" : text;
-        try {
-            return RestoreTarget.AtTime.parse(time, Instant.now(), zone).time();
-        } catch (ConfigException e) {
-            throw new ParameterException(spec.commandLine(), "--since: " + e.getMessage(), e);
-        }
     }
 
     private void print(Object document, Supplier<String> text) {

@@ -1,7 +1,10 @@
 package io.trireme.node.kubelet.server;
 
 import io.trireme.api.cache.ExpiringCache;
+import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.text.Sha256;
+import io.trireme.api.users.CertificateId;
+import io.trireme.api.users.UserCertificates;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.User;
 import io.trireme.node.task.Quota;
@@ -13,7 +16,9 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /** Authentication by client certificate, then by bearer token. There is no anonymous access. */
@@ -57,7 +62,17 @@ final class Authenticator {
         if (user.isPresent()) {
             var groups = new ArrayList<>(user.get().groups());
             groups.add(User.AUTHENTICATED);
-            return new User(user.get().name(), user.get().uid(), groups, user.get().extra());
+            var extra = new TreeMap<>(user.get().extra());
+            if (UserCertificates.isRevocable(user.get().name())) {
+                // Only the servers know the revocations, so the access review names the
+                // certificate.
+                extra.put(
+                        CertificateId.EXTRA,
+                        List.of(
+                                CertificateId.of(request.clientCertificate().orElseThrow())
+                                        .text()));
+            }
+            return new User(user.get().name(), user.get().uid(), groups, extra);
         }
         String header = request.headers().first("Authorization").orElse("");
         if (header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {

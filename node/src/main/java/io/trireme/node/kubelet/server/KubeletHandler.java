@@ -55,10 +55,13 @@ record KubeletHandler(
             return;
         }
         Runnable release = () -> {};
+        Runnable unfollow = () -> {};
         try {
             ApiReply reply;
             try {
-                authorizer.require(authenticator.require(request), endpoint, request.method());
+                User user = authenticator.require(request);
+                authorizer.require(user, endpoint, request.method());
+                unfollow = authorizer.follow(user, endpoint, request.method(), target::abort);
                 release = limit.admit(endpoint, request.path());
                 reply = route(endpoint, request);
             } catch (CriException e) {
@@ -69,6 +72,7 @@ record KubeletHandler(
             status.count(endpoint, request.method(), reply.status());
             target.send(reply);
         } finally {
+            unfollow.run();
             release.run();
         }
     }
