@@ -49,7 +49,20 @@ public final class Application {
 
     /** Creates the Service, and as many web servers as nodes, spread over those nodes. */
     public void createServers(List<String> nodes) throws IOException, InterruptedException {
+        create(nodes, manifest("web.yaml", Deployment.class));
+    }
+
+    /** As {@link #createServers}, but the scheduler may put all on one node, as by default. */
+    public void createLooseServers(List<String> nodes) throws IOException, InterruptedException {
         Deployment web = manifest("web.yaml", Deployment.class);
+        var spread =
+                web.getSpec().getTemplate().getSpec().getTopologySpreadConstraints().getFirst();
+        spread.setWhenUnsatisfiable("ScheduleAnyway");
+        create(nodes, web);
+    }
+
+    private void create(List<String> nodes, Deployment web)
+            throws IOException, InterruptedException {
         web.getSpec().setReplicas(nodes.size());
         PodSpec pod = web.getSpec().getTemplate().getSpec();
         setProgram(pod, "web.sh");
@@ -62,8 +75,18 @@ public final class Application {
     }
 
     public void createClient(String node) throws IOException, InterruptedException {
+        createClient(node, "web");
+    }
+
+    /** Creates a client of the Service {@code kubernetes} instead. */
+    public void createApiClient(String node) throws IOException, InterruptedException {
+        createClient(node, "api");
+    }
+
+    private void createClient(String node, String target) throws IOException, InterruptedException {
         Pod client = manifest("client.yaml", Pod.class);
         setProgram(client.getSpec(), "client.sh");
+        client.getSpec().getContainers().getFirst().setArgs(List.of("client", target));
         client.getSpec().setNodeName(node);
         api.get().resource(Pod.class).create(client);
     }

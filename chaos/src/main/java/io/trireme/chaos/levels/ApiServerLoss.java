@@ -1,5 +1,7 @@
 package io.trireme.chaos.levels;
 
+import io.trireme.chaos.application.Application;
+import io.trireme.chaos.application.ClientLog;
 import io.trireme.chaos.scenario.Fault;
 import io.trireme.chaos.scenario.Loss;
 import io.trireme.chaos.scenario.Scenario;
@@ -7,6 +9,7 @@ import io.trireme.chaos.scenario.ScenarioContext;
 import io.trireme.chaos.targets.Action;
 import io.trireme.chaos.targets.Target;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -45,11 +48,62 @@ record ApiServerLoss(Loss loss) implements Scenario {
     }
 
     @Override
-    public void run(ScenarioContext context) throws InterruptedException {
+    public void run(ScenarioContext context) throws IOException, InterruptedException {
         String description = loss.verb() + " a client's API server";
-        Fault fault = context.inject(loss, description, context.randomBalancedServer());
+        String server = context.randomBalancedServer();
+        Optional<Application> pod = startPodClient(context, server);
+        Fault fault = context.inject(loss, description, server);
         context.pause();
         fault.forEveryClient().awaitRecovery();
         context.note("the outages of writes and reads are those of the balancer's slowest client");
+        if (pod.isPresent()) {
+            context.await(
+                    "a pod's connections to the API to work",
+                    () -> findFailing(pod.get(), fault.startNanos()));
+            ClientLog during = pod.get().readLog().since(fault.startNanos());
+            context.note(
+                    "%d of a pod's %d connections to the API failed, and the last of those began %s after the fault"
+                            .formatted(
+                                    during.failures(),
+                                    during.requests().size(),
+                                    MachineLoss.seconds(during.outage(fault.startNanos()))));
+        }
+    }
+
+    /**
+     * Starts a client of the Service {@code kubernetes} beside another server, if the cluster runs
+     * containers.
+     */
+    private static Optional<Application> startPodClient(ScenarioContext context, String victim)
+            throws IOException, InterruptedException {
+        Target target = context.target();
+        Optional<String> node =
+                target.servers().stream()
+                        .filter(server -> !server.equals(victim))
+                        .flatMap(server -> target.findNode(server).stream())
+                        .findFirst();
+        if (node.isEmpty() || target.findImage().isEmpty()) {
+            return Optional.empty();
+        }
+        var application =
+                new Application(context::api, context.namespace(), target.findImage().get());
+        context.onExit("delete the pod that calls the API", application::delete);
+        application.createApiClient(node.get());
+        long start = System.nanoTime();
+        MachineLoss.requireBefore(() -> findFailing(application, start), MachineLoss.TIMEOUT);
+        return Optional.of(application);
+    }
+
+    private static Optional<String> findFailing(Application client, long sinceNanos)
+            throws InterruptedException {
+        return MachineLoss.tolerant(() ->
+                client.readLog()
+                                        .since(sinceNanos)
+                                        .sinceLastFailure()
+                                        .length()
+                                        .compareTo(MachineLoss.STEADY)
+                                < 0
+                        ? Optional.of("a pod's connections to the API fail")
+                        : Optional.empty());
     }
 }

@@ -35,11 +35,11 @@ import java.util.OptionalInt;
  */
 final class MachineLoss implements Scenario {
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(500);
 
     /** Longer than the client's timeout, so that every failure before it has been logged. */
-    private static final Duration STEADY = Duration.ofSeconds(4);
+    static final Duration STEADY = Duration.ofSeconds(4);
 
     /** The other pods get most requests, so only an outage of the whole Service lasts this long. */
     private static final Duration FAILURE_MAX = Duration.ofSeconds(5);
@@ -121,7 +121,7 @@ final class MachineLoss implements Scenario {
         addSamples(context, application.readLog().since(log.requests().getLast().endNanos()));
     }
 
-    private static void addSamples(ScenarioContext context, ClientLog log) {
+    static void addSamples(ScenarioContext context, ClientLog log) {
         for (ClientLog.Request request : log.requests()) {
             Status status = request.pod().isPresent() ? Status.OK : Status.FAILED;
             context.addSample(
@@ -129,7 +129,7 @@ final class MachineLoss implements Scenario {
         }
     }
 
-    private static void checkRequests(ScenarioContext context, Fault fault, ClientLog during) {
+    static void checkRequests(ScenarioContext context, Fault fault, ClientLog during) {
         Duration outage = during.outage(fault.startNanos());
         boolean recovered = during.sinceLastFailure().length().compareTo(STEADY) >= 0;
         fault.addOutage(Measured.APPLICATION, new Outage(outage, recovered));
@@ -165,7 +165,7 @@ final class MachineLoss implements Scenario {
                         .toList());
     }
 
-    private static Optional<String> findNodeProblem(ScenarioContext context, List<String> nodes)
+    static Optional<String> findNodeProblem(ScenarioContext context, List<String> nodes)
             throws InterruptedException {
         for (String name : nodes) {
             Optional<Node> node = context.api().resource(Node.class).find("", name);
@@ -204,8 +204,8 @@ final class MachineLoss implements Scenario {
     }
 
     /** Empty once all replicas are ready and have responded, and no request has failed lately. */
-    private static Optional<String> findUnserved(
-            Application application, int replicas, String lostNode) throws InterruptedException {
+    static Optional<String> findUnserved(Application application, int replicas, String lostNode)
+            throws InterruptedException {
         Optional<String> missing = findMissingPod(application, replicas, lostNode);
         if (missing.isPresent()) {
             return missing;
@@ -227,7 +227,7 @@ final class MachineLoss implements Scenario {
         }
     }
 
-    private static Optional<String> await(Waiting.Condition condition, Duration timeout)
+    static Optional<String> await(Waiting.Condition condition, Duration timeout)
             throws InterruptedException {
         return Waiting.until(timeout, () -> tolerant(condition));
     }
@@ -242,7 +242,7 @@ final class MachineLoss implements Scenario {
         }
     }
 
-    private static String seconds(Duration time) {
+    static String seconds(Duration time) {
         return String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1e3);
     }
 }

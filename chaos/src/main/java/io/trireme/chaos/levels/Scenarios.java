@@ -39,6 +39,7 @@ public final class Scenarios {
                 new MemberReplacement(),
                 new CertificateRenewal(),
                 new RollingUpgrade(),
+                new TwoFailures(),
                 new StatefulFailover(storageClass),
                 new GreyFailure(
                         "link-half-open",

@@ -56,4 +56,7 @@ public interface StepContext {
 
     /** Declares that the certificates and tokens that were issued before a time must now fail. */
     void revokeCredentials(Duration issuedBefore);
+
+    /** Declares that a user's certificate must fail from now on. It and its key are in PEM. */
+    void revokeCertificate(String user, String certificate, String key);
 }

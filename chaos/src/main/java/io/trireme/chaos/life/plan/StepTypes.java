@@ -43,6 +43,8 @@ public final class StepTypes {
     public static final StepType NEW_ADDRESS = operation("new-address", ONE, COORDINATOR);
     public static final StepType ADD_ON = operation("add-on", CLUSTER);
     public static final StepType UNDELETE = operation("undelete", CLUSTER);
+    public static final StepType REVERT_CHANGE = operation("revert-change", CLUSTER);
+    public static final StepType REVOKE_USER = operation("revoke-user", CLUSTER);
     public static final StepType RESTORE = operation("restore", CLUSTER, COORDINATOR);
     public static final StepType RECOVER = operation("recover", ONE, COORDINATOR).withServersMin(3);
     public static final StepType VOLUME_BACKUP = operation("volume-backup", CLUSTER, VOLUME);
@@ -88,6 +90,8 @@ public final class StepTypes {
                     NEW_ADDRESS,
                     ADD_ON,
                     UNDELETE,
+                    REVERT_CHANGE,
+                    REVOKE_USER,
                     RESTORE,
                     RECOVER,
                     VOLUME_BACKUP,

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -34,6 +35,7 @@ final class Credentials {
     private final LifeCluster cluster;
     private final Journal journal;
     private final List<Credential> issued = new ArrayList<>();
+    private final List<Credential> revokedUsers = new CopyOnWriteArrayList<>();
     private volatile Duration revokedBefore = Duration.ZERO;
 
     /**
@@ -99,6 +101,12 @@ final class Credentials {
         revokedBefore = Collections.max(List.of(revokedBefore, issuedBefore));
     }
 
+    void addRevoked(String user, String certificate, String key) {
+        revokedUsers.add(
+                new Credential(
+                        "certificate of " + user, journal.now(), Optional.of(certificate), key));
+    }
+
     /** Requests a token, and copies the administrator's certificate if it is a new one. */
     void issue(Connection server, String occasion) throws IOException, InterruptedException {
         server.ensure(ACCOUNTS, "client");
@@ -134,6 +142,7 @@ final class Credentials {
     void observe() throws IOException, InterruptedException {
         var tried = new ArrayList<>(valid());
         tried.addAll(latest(this::isRevoked));
+        revokedUsers.reversed().stream().limit(TRIED_MAX).forEach(tried::add);
         for (var server : cluster.endpoints().servers().entrySet()) {
             for (Credential credential : tried) {
                 journal.observe(
@@ -157,7 +166,8 @@ final class Credentials {
     }
 
     private boolean isRevoked(Credential credential) {
-        return credential.issued().compareTo(revokedBefore) < 0;
+        return credential.issued().compareTo(revokedBefore) < 0
+                || revokedUsers.contains(credential);
     }
 
     private Path pki(String file) {

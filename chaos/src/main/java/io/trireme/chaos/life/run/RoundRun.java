@@ -252,5 +252,10 @@ final class RoundRun {
         public void revokeCredentials(Duration issuedBefore) {
             credentials.revoke(issuedBefore);
         }
+
+        @Override
+        public void revokeCertificate(String user, String certificate, String key) {
+            credentials.addRevoked(user, certificate, key);
+        }
     }
 }

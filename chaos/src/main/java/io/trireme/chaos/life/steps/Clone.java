@@ -33,6 +33,8 @@ record Clone(Site site) implements Step {
                     StepTypes.RENEW_CERTIFICATES,
                     StepTypes.ADD_ON,
                     StepTypes.UNDELETE,
+                    StepTypes.REVERT_CHANGE,
+                    StepTypes.REVOKE_USER,
                     StepTypes.VOLUME_BACKUP,
                     StepTypes.VOLUME_MOVE,
                     StepTypes.VOLUME_RESTORE,

@@ -31,10 +31,9 @@ public final class LocalLifeCluster implements LifeCluster {
         this.site = site;
         this.agentLoss = new AgentLoss(site);
         this.volumeWriter = new VolumeWriter(site);
-        this.volumesNeed =
-                agentLoss
-                        .needs()
-                        .or(() -> options.upgradeFrom().map(_ -> "a life without --upgrade-from"));
+        Optional<String> newFeaturesNeed =
+                options.upgradeFrom().map(_ -> "a life without --upgrade-from");
+        this.volumesNeed = agentLoss.needs().or(() -> newFeaturesNeed);
         StepTypes.OF_VOLUMES.forEach(
                 type -> steps.add(new VolumeStep(site, type, volumeWriter, volumesNeed)));
         var rotationBegun = new AtomicReference<>(Duration.ZERO);
@@ -56,6 +55,8 @@ public final class LocalLifeCluster implements LifeCluster {
                         new NewAddress(site),
                         new AddOn(site),
                         new Undelete(site),
+                        new ChangeRevert(site, newFeaturesNeed),
+                        new UserRevocation(site, newFeaturesNeed),
                         new Restore(site),
                         new Recover(site)));
         steps.addAll(HeldFault.all(site));

@@ -151,6 +151,21 @@ record Terminal(
         requireSuccess(type(words, paths));
     }
 
+    /** Runs a command that must succeed, and returns its standard output, which is not logged. */
+    String read(String words) throws IOException, InterruptedException {
+        Path output = newOutput();
+        try {
+            requireSuccess(
+                    typeHere(
+                            command(words, new String[0], "--dir=" + cluster.directory())
+                                    .through(
+                                            "sh", "-c", "exec \"$@\" >\"$0\"", output.toString())));
+            return Files.readString(output);
+        } finally {
+            Files.delete(output);
+        }
+    }
+
     static void requireSuccess(Command.Exit exit) throws IOException {
         Retries.expect(exit.code() == 0, exit.describe());
     }
