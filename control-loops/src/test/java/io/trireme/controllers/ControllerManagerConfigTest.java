@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trireme.controllers.horizontalpodautoscaler.AutoscalerConfig;
 import io.trireme.controllers.nodelifecycle.NodeLifecycleConfig;
 import io.trireme.controllers.podgc.PodGcConfig;
+import io.trireme.controllers.spread.SpreadConfig;
 
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +36,8 @@ class ControllerManagerConfigTest {
         assertEquals(disabled, changed.selection().disabled());
         assertEquals(plain.selection().workers(), changed.selection().workers());
         assertEquals(
-                new ControllerManagerConfig.Rules(nodes, podGc, AutoscalerConfig.DEFAULT),
+                new ControllerManagerConfig.Rules(
+                        nodes, podGc, AutoscalerConfig.DEFAULT, SpreadConfig.OFF),
                 changed.rules());
         assertEquals(plain.cluster(), changed.cluster());
         assertEquals(plain.election(), changed.election());

@@ -45,7 +45,8 @@ final class CommandConventionsTest {
                     status, console, logs, explain, history, kubeconfig, support-bundle, chaos list,
                     token list, config get, config diff, addon list, upgrade check, operation status,
                     operation watch, store env, store member list, backup list, backup status,
-                    backup verify, volume list, certificates status, secrets status, secrets save-recovery-key\
+                    backup verify, volume list, certificates list, certificates status,
+                    secrets status, secrets save-recovery-key\
                     """);
 
     /** It deletes the pods that it creates. */

@@ -15,6 +15,11 @@ import java.util.Set;
 
 /** The servers that the EndpointSlice of the Service {@code kubernetes} names. */
 public final class ApiEndpoints {
+    /**
+     * Every API server's certificate has this name, but not always the address in the endpoints.
+     */
+    public static final String SERVER_NAME = "kubernetes.default.svc";
+
     private ApiEndpoints() {}
 
     /** An invalid address or port is left out. */

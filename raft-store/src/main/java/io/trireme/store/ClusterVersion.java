@@ -21,6 +21,9 @@ public record ClusterVersion(int value) implements Comparable<ClusterVersion> {
     /** Local volumes have copies, and the store holds their tasks. */
     public static final ClusterVersion VOLUME_COPIES = new ClusterVersion(4);
 
+    /** Pods may have the marks of a move, which every leader of the controllers must finish. */
+    public static final ClusterVersion MOVING_PODS = new ClusterVersion(4);
+
     /** Servers reject the certificates of a user who is revoked. */
     public static final ClusterVersion REVOKED_USERS = new ClusterVersion(4);
 

@@ -103,7 +103,7 @@ final class OperationWiring implements Feature {
     }
 
     boolean isActive() {
-        return operations.findStatus().filter(one -> one.progress().phase().active()).isPresent();
+        return findOperation().filter(Operation::active).isPresent();
     }
 
     CaRotation rotation() {

@@ -299,7 +299,12 @@ public final class Server implements AutoCloseable {
         boolean fastFailover = config.controllers().failover().fastGracePeriod().isPresent();
         var spread =
                 SpreadConfig.of(
-                        core.scheduler()::bestNodes, () -> fastFailover && !operations.isActive());
+                        core.scheduler()::bestNodes,
+                        () ->
+                                fastFailover
+                                        && store.clusterVersion()
+                                                .isAtLeast(ClusterVersion.MOVING_PODS)
+                                        && !operations.isActive());
         var roles =
                 new Roles.Parts(
                         config,

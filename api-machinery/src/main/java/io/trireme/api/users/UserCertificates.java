@@ -7,9 +7,11 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +30,8 @@ public record UserCertificates(String user, Optional<Instant> revoked, List<Issu
 
     /** The ConfigMap's key. */
     public static final String KEY = "record";
+
+    public static final String NAME_PREFIX = "trireme-user-";
 
     private static final int ISSUED_MAX = 200;
 
@@ -54,7 +58,7 @@ public record UserCertificates(String user, Optional<Instant> revoked, List<Issu
     }
 
     public static String configMapName(String user) {
-        return "trireme-user-" + Sha256.hex(user).substring(0, 32);
+        return NAME_PREFIX + Sha256.hex(user).substring(0, 32);
     }
 
     /** Empty if the text is damaged. */
@@ -89,9 +93,12 @@ public record UserCertificates(String user, Optional<Instant> revoked, List<Issu
                 user, revoked, all.subList(Math.max(0, all.size() - ISSUED_MAX), all.size()));
     }
 
-    /** A clock that was set back does not undo a part of an earlier revocation. */
+    /** A clock that is behind spares neither a recorded certificate nor what was revoked before. */
     public UserCertificates revokedAt(Instant now) {
+        var times = Stream.concat(revoked.stream(), issued.stream().map(Issued::recorded));
         return new UserCertificates(
-                user, Optional.of(revoked.filter(now::isBefore).orElse(now)), List.of());
+                user,
+                Optional.of(times.reduce(now, BinaryOperator.maxBy(Comparator.naturalOrder()))),
+                List.of());
     }
 }

@@ -15,6 +15,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** The check of a user's client certificate against the user's record, from the watch cache. */
@@ -22,6 +23,7 @@ public final class UserRevocation {
     private static final GroupResource CONFIG_MAPS = new GroupResource("", "configmaps");
 
     private final ObjectReader objects;
+    private final BooleanSupplier loaded;
 
     /** By user, so that a request needs no digest, and a record is parsed only when it changes. */
     private final Map<String, Parsed> parsed =
@@ -34,8 +36,12 @@ public final class UserRevocation {
     private record Parsed(
             String configMap, Optional<String> version, Optional<UserCertificates> record) {}
 
-    public UserRevocation(ObjectReader objects) {
+    /**
+     * @param loaded whether the caches have been filled; an empty one would revoke nothing
+     */
+    public UserRevocation(ObjectReader objects, BooleanSupplier loaded) {
         this.objects = objects;
+        this.loaded = loaded;
     }
 
     /** Whether the subject of a kubelet's review has presented a revoked certificate. */
@@ -46,7 +52,7 @@ public final class UserRevocation {
     }
 
     /**
-     * @throws ApiStatusException 401 if the certificate is revoked
+     * @throws ApiStatusException 401 if the certificate is revoked, or 503 if that is not known yet
      */
     void check(String user, X509Certificate certificate) {
         if (isRevoked(user, () -> CertificateId.of(certificate))) {
@@ -64,6 +70,10 @@ public final class UserRevocation {
     private boolean isRevoked(String user, Supplier<CertificateId> certificate) {
         if (!UserCertificates.isRevocable(user)) {
             return false;
+        }
+        if (!loaded.getAsBoolean()) {
+            throw new ApiStatusException(
+                    ApiStatus.unavailable("the server has not loaded the revocations yet", 1));
         }
         Parsed known = parsed.get(user);
         String name = known == null ? UserCertificates.configMapName(user) : known.configMap();

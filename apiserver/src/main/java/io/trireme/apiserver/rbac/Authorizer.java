@@ -65,6 +65,11 @@ public final class Authorizer {
         links = List.copyOf(chain.apply(rbac()));
     }
 
+    /** Whether the watch caches have been filled. */
+    public boolean isLoaded() {
+        return loaded.getAsBoolean();
+    }
+
     /** A number that grows once decisions reflect a change of the stored roles or bindings. */
     public long policyVersion() {
         return loaded.getAsBoolean() ? policy.get().version() : 0;

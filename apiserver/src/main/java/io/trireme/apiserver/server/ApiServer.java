@@ -111,7 +111,8 @@ public final class ApiServer implements AutoCloseable {
                                 parts.resources(),
                                 new AccessReviews(
                                         authorizer,
-                                        new UserRevocation(parts.objects()),
+                                        new UserRevocation(
+                                                parts.objects(), parts.authorizer()::isLoaded),
                                         tokens,
                                         parts.clock()),
                                 parts.openApi(),
@@ -132,7 +133,7 @@ public final class ApiServer implements AutoCloseable {
                         new RequestChain.Parts(
                                 certificates,
                                 new NodeRevocation(parts.objects()),
-                                new UserRevocation(parts.objects()),
+                                new UserRevocation(parts.objects(), parts.authorizer()::isLoaded),
                                 tokens,
                                 authorizer,
                                 config.limits(),

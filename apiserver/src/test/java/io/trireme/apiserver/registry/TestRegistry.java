@@ -129,7 +129,8 @@ public final class TestRegistry implements AutoCloseable {
                                 api,
                                 new AccessReviews(
                                         api.authorizer(),
-                                        new UserRevocation(api.reader()),
+                                        new UserRevocation(
+                                                api.reader(), api.authorizer()::isLoaded),
                                         tokens,
                                         clock),
                                 new CatalogOpenApi(
@@ -145,7 +146,7 @@ public final class TestRegistry implements AutoCloseable {
                 new RequestChain.Parts(
                         new ClientCertificates(List.of()),
                         new NodeRevocation(api.reader()),
-                        new UserRevocation(api.reader()),
+                        new UserRevocation(api.reader(), api.authorizer()::isLoaded),
                         tokens,
                         api.authorizer(),
                         RequestLimits.DEFAULT,

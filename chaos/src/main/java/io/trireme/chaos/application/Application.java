@@ -35,6 +35,9 @@ public final class Application {
     private final String namespace;
     private final String image;
 
+    /** An earlier scenario's client may still be terminating. */
+    private final String clientName = "client-" + Long.toHexString(System.nanoTime());
+
     /** This process's clock minus the client's, too large by the delay of the quickest read. */
     private OptionalLong clockOffset = OptionalLong.empty();
 
@@ -88,6 +91,7 @@ public final class Application {
         setProgram(client.getSpec(), "client.sh");
         client.getSpec().getContainers().getFirst().setArgs(List.of("client", target));
         client.getSpec().setNodeName(node);
+        client.getMetadata().setName(clientName);
         api.get().resource(Pod.class).create(client);
     }
 
@@ -127,7 +131,7 @@ public final class Application {
      * @throws ApiUnreachableException if the log is not available
      */
     public ClientLog readLog() throws InterruptedException {
-        String text = readLog("client");
+        String text = readLog(clientName);
         long now = System.nanoTime();
         for (ClientLog.Request request : ClientLog.parse(text, 0).requests()) {
             clockOffset =
@@ -157,7 +161,7 @@ public final class Application {
 
     /** Deletes whatever was created. */
     public void delete() throws InterruptedException {
-        delete(Pod.class, "client");
+        delete(Pod.class, clientName);
         delete(Deployment.class, "web");
         delete(Service.class, "web");
     }

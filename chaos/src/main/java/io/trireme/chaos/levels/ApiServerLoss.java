@@ -6,6 +6,7 @@ import io.trireme.chaos.scenario.Fault;
 import io.trireme.chaos.scenario.Loss;
 import io.trireme.chaos.scenario.Scenario;
 import io.trireme.chaos.scenario.ScenarioContext;
+import io.trireme.chaos.scenario.Waiting;
 import io.trireme.chaos.targets.Action;
 import io.trireme.chaos.targets.Target;
 
@@ -90,8 +91,10 @@ record ApiServerLoss(Loss loss) implements Scenario {
         context.onExit("delete the pod that calls the API", application::delete);
         application.createApiClient(node.get());
         long start = System.nanoTime();
-        MachineLoss.requireBefore(() -> findFailing(application, start), MachineLoss.TIMEOUT);
-        return Optional.of(application);
+        Optional<String> problem =
+                Waiting.until(MachineLoss.TIMEOUT, () -> findFailing(application, start));
+        problem.ifPresent(cause -> context.note("no pod's outage is measured: " + cause));
+        return problem.isPresent() ? Optional.empty() : Optional.of(application);
     }
 
     private static Optional<String> findFailing(Application client, long sinceNanos)

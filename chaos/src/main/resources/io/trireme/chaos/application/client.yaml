@@ -1,4 +1,4 @@
-# The namespace, image, command and node are set when the scenario runs.
+# The name, namespace, image, command and node are set when the scenario runs.
 apiVersion: v1
 kind: Pod
 metadata:

@@ -149,10 +149,13 @@ public final class SpreadLoop {
         var order =
                 Comparator.comparing((Workload one) -> one.uid().compareTo(position) <= 0)
                         .thenComparing(Workload::uid);
+        List<Node> targets = nodes(stable.stream());
         int questions = 0;
         for (Workload workload : workloads().filter(Workload::movable).sorted(order).toList()) {
             List<Pod> replicas = replicasOf(workload);
-            Optional<Domain> domain = findDomainToLeave(workload, replicas);
+            Optional<Domain> domain =
+                    findDomainToLeave(workload, replicas)
+                            .filter(one -> targets.stream().anyMatch(one::excludes));
             Optional<Pod> pod =
                     domain.flatMap(_ ->
                             replicas.stream()
@@ -185,7 +188,11 @@ public final class SpreadLoop {
         Optional<Domain> domain = findDomain(replicas);
         attempts.computeIfPresent(
                 workload.uid(),
-                (_, earlier) -> domain.equals(Optional.of(earlier.domain())) ? earlier : null);
+                (_, earlier) ->
+                        nodes(replicas.stream().map(PodStates::node)).stream()
+                                        .anyMatch(earlier.domain()::excludes)
+                                ? null
+                                : earlier);
         return domain.filter(_ -> !attempts.containsKey(workload.uid()));
     }
 
@@ -220,8 +227,14 @@ public final class SpreadLoop {
         }
         // A move away from a node has helped even if one zone remains.
         Optional<Domain> before =
-                Optional.ofNullable(attempts.get(workload.uid())).map(Attempt::domain);
-        if (findDomain(others).filter(after -> before.orElse(after).equals(after)).isPresent()) {
+                Optional.ofNullable(attempts.get(workload.uid()))
+                        .map(Attempt::domain)
+                        .or(() -> findDomain(others));
+        if (before.filter(
+                        domain ->
+                                nodes(others.stream().map(PodStates::node)).stream()
+                                        .noneMatch(domain::excludes))
+                .isPresent()) {
             giveUp(pod, "its replacement was placed beside the others");
         } else {
             mark(pod, MovingPods.DRAINING);
@@ -267,7 +280,10 @@ public final class SpreadLoop {
      * move too.
      */
     private void evict(Pod pod) throws InterruptedException {
-        if (findWorkload(pod).filter(one -> one.available() < one.replicas()).isPresent()) {
+        if (findWorkload(pod)
+                .filter(one ->
+                        one.available() < one.replicas() + (MovingPods.isSurging(pod) ? 1 : 0))
+                .isPresent()) {
             giveUp(pod, "another replica is not available");
             return;
         }

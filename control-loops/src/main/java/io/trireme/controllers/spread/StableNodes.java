@@ -24,16 +24,23 @@ final class StableNodes {
      * @param transition the node's own time of becoming ready, which shows an outage between two
      *     observations; empty while it is not ready
      * @param since when this state was first observed
+     * @param wasReady whether it was ever observed to be ready, as a node that is still joining was
+     *     not
      * @param returns when it was observed to become ready again, newest last
      */
-    private record Observation(Optional<String> transition, Instant since, List<Instant> returns) {
+    private record Observation(
+            Optional<String> transition, Instant since, List<Instant> returns, boolean wasReady) {
         Observation next(Optional<String> current, Instant now) {
             if (current.equals(transition)) {
                 return this;
             }
             var recent = returns.stream().filter(time -> time.plus(MEMORY).isAfter(now));
             return new Observation(
-                    current, now, Stream.concat(recent, current.map(_ -> now).stream()).toList());
+                    current,
+                    now,
+                    Stream.concat(recent, current.filter(_ -> wasReady).map(_ -> now).stream())
+                            .toList(),
+                    wasReady || current.isPresent());
         }
     }
 
@@ -56,7 +63,10 @@ final class StableNodes {
                             .map(ready -> String.valueOf(ready.getLastTransitionTime()));
             var seen =
                     observations
-                            .getOrDefault(name, new Observation(transition, now, List.of()))
+                            .getOrDefault(
+                                    name,
+                                    new Observation(
+                                            transition, now, List.of(), transition.isPresent()))
                             .next(transition, now);
             next.put(name, seen);
             Duration needed = seen.returns().size() > 1 ? STABLE_AFTER_FLAPPING : stable;

@@ -35,6 +35,7 @@ final class StableNodesTest {
 
     @Test
     void nodeIsStable90SecondsAfterItWasSeenToReturn() {
+        assertFalse(isStable(-10, false, "joining"));
         assertFalse(isStable(0, true, "long ago"));
         assertTrue(isStable(90, true, "long ago"));
         assertFalse(isStable(100, false, "lost"));

@@ -15,7 +15,7 @@ import java.util.List;
  */
 public record ChangeList(Coverage archive, List<Item> items, boolean truncated, boolean filtered) {
     /**
-     * @param action {@code created}, {@code changed} or {@code deleted}
+     * @param action {@code created}, {@code changed}, {@code terminating} or {@code deleted}
      */
     public record Item(
             String resource,

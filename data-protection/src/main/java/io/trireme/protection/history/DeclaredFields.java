@@ -71,10 +71,15 @@ final class DeclaredFields {
                         !entry.has("subresource") && entry.path("fieldsV1").has("f:status"));
     }
 
-    /** The declared fields without the object's identity, so equal after an undelete. */
+    /**
+     * The declared fields without the object's identity, so equal after an undelete. Labels and
+     * annotations are always there, so that a patch removes them one by one.
+     */
     static ObjectNode settable(JsonNode object) {
         ObjectNode declared = (ObjectNode) of(object);
-        declared.withObject("/metadata").remove(List.of("uid", "creationTimestamp"));
+        ObjectNode metadata =
+                declared.withObject("/metadata").remove(List.of("uid", "creationTimestamp"));
+        List.of("labels", "annotations").forEach(metadata::withObjectProperty);
         return declared;
     }
 }

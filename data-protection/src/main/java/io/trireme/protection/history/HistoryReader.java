@@ -222,6 +222,16 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
         return entry.map(one -> Json.parse(one.value().array())).orElse(MissingNode.getInstance());
     }
 
+    /** A user only marks an object with finalizers, and the cluster removes it later. */
+    private static boolean isUsersDeletion(ChangeHistory.Change change) {
+        return !change.author().equals(Author.UNKNOWN)
+                && !change.author().belongsToCluster()
+                && change.entry()
+                        .filter(entry -> entry.value().toUtf8().contains("\"deletionTimestamp\""))
+                        .isPresent()
+                && tree(change.entry()).path("metadata").has("deletionTimestamp");
+    }
+
     private static String action(ChangeHistory.Change change) {
         return change.entry()
                 .map(entry -> entry.version() == 1 ? "created" : "changed")
@@ -257,7 +267,7 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
                             object.name(),
                             change.revision().value(),
                             change.time(),
-                            action(change),
+                            isUsersDeletion(change) ? "terminating" : action(change),
                             change.author());
             if (items.putLast(row, item) == null && known) {
                 authored.add(object);
@@ -282,7 +292,10 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
                 keys(kind, query),
                 query.since(),
                 change -> {
-                    if (query.selects(change) && (!query.deleted() || change.entry().isEmpty())) {
+                    if (query.selects(change)
+                            && (!query.deleted()
+                                    || change.entry().isEmpty()
+                                    || isUsersDeletion(change))) {
                         ObjectId.find(change.key())
                                 .filter(object ->
                                         kind.isPresent() || isListed(object, query.namespace()))

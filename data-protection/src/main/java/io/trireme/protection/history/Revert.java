@@ -74,6 +74,14 @@ public final class Revert {
             return Optional.of(
                     "undoing its creation deletes its contents, which needs --delete-data");
         }
+        if (step.deletes()
+                && step.resource().equals("namespaces")
+                && plan.steps().stream()
+                        .anyMatch(other ->
+                                other.action() == Action.LEAVE
+                                        && other.namespace().equals(step.name()))) {
+            return Optional.of("it holds an object that is left");
+        }
         return step.action() == Action.LEAVE ? Optional.of(step.detail()) : Optional.empty();
     }
 
@@ -140,15 +148,14 @@ public final class Revert {
     }
 
     private void write(Step step) throws IOException, InterruptedException {
-        boolean deletes =
-                step.action() == Action.DELETE || step.action() == Action.DELETE_WITH_DATA;
+
         Optional<JsonNode> live = api.find(step.path());
-        if (live.isEmpty() && deletes) {
+        if (live.isEmpty() && step.deletes()) {
             return; // An earlier step has deleted its owner.
         }
         JsonNode object = live.orElseThrow(() -> new IOException("it no longer exists"));
         requireUnchanged(step, Long.parseLong(object.at("/metadata/resourceVersion").asString()));
-        if (deletes) {
+        if (step.deletes()) {
             api.delete(step.path(), object);
         } else {
             api.patch(step.path(), object, step.patch().deepCopy(), MANAGER);

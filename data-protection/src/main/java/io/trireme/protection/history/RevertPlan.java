@@ -39,6 +39,10 @@ public record RevertPlan(List<Step> steps, List<String> notes) {
             long planned,
             ObjectNode patch,
             String detail) {
+        boolean deletes() {
+            return action == Action.DELETE || action == Action.DELETE_WITH_DATA;
+        }
+
         String target() {
             return "%s \"%s\"%s"
                     .formatted(

@@ -1,11 +1,12 @@
 package io.trireme.protection.history;
 
-import com.google.common.collect.Comparators;
-
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
+import io.trireme.api.users.UserCertificates;
 import io.trireme.protection.archive.ChangeHistory;
+import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
+import io.trireme.store.KeyValue;
 import io.trireme.store.Revision;
 
 import java.io.IOException;
@@ -13,13 +14,13 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * The planner of reverts. It uses only the archive's last span, since a gap could hide somebody's
@@ -37,19 +38,28 @@ record RevertPlanner(ChangeHistory history, Permissions permissions) {
      */
     RevertPlan ofObject(ObjectId object, Optional<Revision> revision) throws IOException {
         ChangeHistory.Span span = lastSpan();
-        Revision start =
-                Comparators.max(
-                        span.first(), new Revision(permissions.require(object).value() - 1));
-        Trail trail =
-                follow(
-                                object.key(),
-                                Set.of(object),
-                                Optional.empty(),
-                                Comparators.min(start, span.last()),
-                                span.firstTime())
-                        .get(object);
+        Revision visible = permissions.require(object);
+        var trail = new Trail(object, Optional.empty(), visible);
+        follow(object.key(), Map.of(object, trail), span.first(), span.firstTime());
         if (revision.isPresent()) {
-            trail.aimAt(new HistoryReader(history, permissions).require(object, revision.get()));
+            KeyValue version =
+                    new HistoryReader(history, permissions).require(object, revision.get());
+            if (HistoryReader.tree(Optional.of(version))
+                    .path("metadata")
+                    .has("deletionTimestamp")) {
+                throw new ApiStatusException(
+                        ApiStatus.badRequest(
+                                object
+                                        + " was being deleted at that revision; choose an earlier one"));
+            }
+            if (!trail.aimAt(version)) {
+                throw new ApiStatusException(
+                        ApiStatus.bare(
+                                404,
+                                "NotFound",
+                                object
+                                        + " no longer exists; bring it back with `trireme undelete` first"));
+            }
         } else if (!trail.hasChange()) {
             throw new ApiStatusException(
                     ApiStatus.bare(
@@ -70,7 +80,8 @@ record RevertPlanner(ChangeHistory history, Permissions permissions) {
                     "Changes before %s are not undone, because the archive is whole only from then on."
                             .formatted(span.firstTime().truncatedTo(ChronoUnit.SECONDS)));
         }
-        var firstChanges = new LinkedHashMap<ObjectId, ChangeHistory.Change>();
+        var trails = new HashMap<ObjectId, Trail>();
+        var start = new AtomicLong(Long.MAX_VALUE);
         new HistoryReader(history, permissions)
                 .select(
                         kind,
@@ -78,74 +89,74 @@ record RevertPlanner(ChangeHistory history, Permissions permissions) {
                         (object, change) -> {
                             if (!permissions.mayList(object, change.revision())) {
                                 notes.add("Objects whose history you may not list are left out.");
-                            } else if (change.revision().isAfter(span.first())) {
-                                firstChanges.putIfAbsent(
+                            } else if (change.revision().isAfter(span.first())
+                                    && !isUserRecord(object)) {
+                                trails.putIfAbsent(
                                         object,
-                                        new ChangeHistory.Change(
-                                                change.key(),
-                                                change.revision(),
-                                                change.time(),
-                                                Optional.empty()));
-                                requireSmall(firstChanges.size() <= OBJECTS_MAX);
+                                        new Trail(
+                                                object,
+                                                Optional.of(query.user()),
+                                                change.revision()));
+                                start.accumulateAndGet(change.revision().value() - 1, Math::min);
+                                requireSmall(trails.size() <= OBJECTS_MAX);
                             }
                         });
-        if (firstChanges.isEmpty()) {
+        if (trails.isEmpty()) {
+            notes.add("No change by this user is recorded in that time.");
             return new RevertPlan(List.of(), List.copyOf(notes));
         }
-        ChangeHistory.Change first = firstChanges.firstEntry().getValue();
-        var trails =
-                follow(
-                        HistoryReader.keys(kind, query),
-                        firstChanges.keySet(),
-                        Optional.of(query.user()),
-                        new Revision(first.revision().value() - 1),
-                        query.since());
-        return new RevertPlan(
+        follow(HistoryReader.keys(kind, query), trails, new Revision(start.get()), query.since());
+        var steps =
                 trails.values().stream()
                         .flatMap(trail -> trail.findStep().stream())
                         .sorted(Comparator.comparingLong(RevertPlan.Step::revision).reversed())
+                        .toList();
+        boolean undeletes =
+                steps.stream().anyMatch(step -> step.action() == RevertPlan.Action.UNDELETE);
+        // What is gone already needs deleting only if an undelete may bring it back.
+        return new RevertPlan(
+                steps.stream()
+                        .filter(step -> undeletes || !step.deletes() || step.planned() != 0)
                         .toList(),
                 List.copyOf(notes));
     }
 
-    private Map<ObjectId, Trail> follow(
-            KeyRange keys,
-            Set<ObjectId> objects,
-            Optional<String> user,
-            Revision start,
-            Instant since)
+    /** Undoing the creation of such a record would undo a later revocation. */
+    private static boolean isUserRecord(ObjectId object) {
+        return object.is("configmaps")
+                && object.namespace().equals(UserCertificates.NAMESPACE)
+                && object.name().startsWith(UserCertificates.NAME_PREFIX);
+    }
+
+    private void follow(KeyRange keys, Map<ObjectId, Trail> trails, Revision start, Instant since)
             throws IOException {
-        var trails = new HashMap<ObjectId, Trail>();
         var bytes = new AtomicLong();
+        BiConsumer<Bytes, Consumer<Trail>> update =
+                (key, change) ->
+                        ObjectId.find(key)
+                                .map(trails::get)
+                                .ifPresent(trail -> {
+                                    long held = trail.sizeBytes();
+                                    change.accept(trail);
+                                    requireSmall(
+                                            bytes.addAndGet(trail.sizeBytes() - held) <= BYTES_MAX);
+                                });
         history.state(
                 keys,
                 start,
                 entry -> {
-                    ObjectId.find(entry.key())
-                            .filter(objects::contains)
-                            .ifPresent(id -> {
-                                trails.put(id, new Trail(id, user, Optional.of(entry)));
-                                requireSmall(bytes.addAndGet(entry.sizeBytes()) <= BYTES_MAX);
-                            });
+                    update.accept(entry.key(), trail -> trail.advance(Optional.of(entry)));
                     return true;
                 });
-        objects.forEach(id -> trails.putIfAbsent(id, new Trail(id, user, Optional.empty())));
         history.changes(
                 keys,
                 since,
                 change -> {
-                    ObjectId.find(change.key())
-                            .filter(_ -> change.revision().isAfter(start))
-                            .map(trails::get)
-                            .ifPresent(trail -> {
-                                long held = trail.sizeBytes();
-                                trail.add(change);
-                                requireSmall(
-                                        bytes.addAndGet(trail.sizeBytes() - held) <= BYTES_MAX);
-                            });
+                    if (change.revision().isAfter(start)) {
+                        update.accept(change.key(), trail -> trail.add(change));
+                    }
                     return true;
                 });
-        return trails;
     }
 
     private ChangeHistory.Span lastSpan() throws IOException {

@@ -6,12 +6,16 @@ import io.trireme.apiserver.registry.object.Undecryptable;
 import io.trireme.protection.archive.ChangeHistory;
 import io.trireme.protection.history.RevertPlan.Action;
 import io.trireme.store.KeyValue;
+import io.trireme.store.Revision;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -33,42 +37,68 @@ final class Trail {
     /** Empty to undo only the last change that was not the cluster's own. */
     private final Optional<String> user;
 
-    private Optional<KeyValue> current;
+    /** Earlier changes are not undone, because the caller may not see them. */
+    private final Revision first;
 
-    /** The object before the first change to undo, and after the last that did not delete it. */
+    /** The last version that was not being deleted. */
+    private Optional<KeyValue> last = Optional.empty();
+
+    private boolean exists;
+
+    /** The object before the first change to undo; empty if that created it. */
     private Optional<KeyValue> before = Optional.empty();
 
-    private Optional<KeyValue> after = Optional.empty();
+    /** The merge patches that undo the changes, newest first. */
+    private final Deque<ObjectNode> undo = new ArrayDeque<>();
+
+    private long undoBytes;
 
     /** The revision of the last change to undo; 0 if there is none. */
     private long revision;
 
+    /** Whether that change deleted the object. */
     private boolean deleted;
 
     /** The first change by somebody else since. */
     private Optional<ChangeHistory.Change> foreign = Optional.empty();
 
-    Trail(ObjectId id, Optional<String> user, Optional<KeyValue> start) {
+    Trail(ObjectId id, Optional<String> user, Revision first) {
         this.id = id;
         this.user = user;
-        this.current = start;
+        this.first = first;
+    }
+
+    /** Takes the next state, and returns the object unless it is gone or being deleted. */
+    JsonNode advance(Optional<KeyValue> entry) {
+        JsonNode object = HistoryReader.tree(entry);
+        exists = entry.isPresent() && !object.path("metadata").has("deletionTimestamp");
+        last = exists ? entry : last;
+        return exists ? object : MissingNode.getInstance();
     }
 
     void add(ChangeHistory.Change change) {
-        Optional<KeyValue> previous = current;
-        current = change.entry();
-        JsonNode old = living(previous);
-        JsonNode now = living(current);
-        if (DeclaredFields.of(old).equals(DeclaredFields.of(now))) {
+        Optional<KeyValue> previous = last;
+        boolean existed = exists;
+        JsonNode old = HistoryReader.tree(previous);
+        JsonNode now = advance(change.entry());
+        boolean same =
+                existed == exists
+                        && (!exists || DeclaredFields.of(old).equals(DeclaredFields.of(now)));
+        if (same || first.isAfter(change.revision())) {
             return;
         }
         Author author = change.author();
-        if (user.map(author::involves).orElse(now.isMissingNode() || !author.belongsToCluster())) {
+        if (user.map(author::involves).orElse(!exists || !author.belongsToCluster())) {
             if (revision == 0 || user.isEmpty()) {
-                before = previous;
+                before = previous.filter(_ -> existed);
+                undo.clear();
+                undoBytes = 0;
             }
-            deleted = now.isMissingNode();
-            after = deleted ? previous : current;
+            if (exists && before.isPresent()) {
+                undo.push(patchBetween(now, old));
+                undoBytes += undo.getFirst().toString().length();
+            }
+            deleted = !exists;
             revision = change.revision().value();
         } else if (revision != 0
                 && foreign.isEmpty()
@@ -79,13 +109,21 @@ final class Trail {
         }
     }
 
-    /** Makes the step lead to this version from the present one, whoever changed it. */
-    void aimAt(KeyValue version) {
-        before = Optional.of(version);
-        if (!deleted) {
-            after = current;
+    /**
+     * Makes the step lead to this version from the last one, whoever has changed it.
+     *
+     * @return false if the object is gone, and its deletion was not seen
+     */
+    boolean aimAt(KeyValue version) {
+        deleted &= !exists;
+        if (!exists && !deleted) {
+            return false;
         }
+        before = Optional.of(version);
+        undo.clear();
+        undo.push(patchBetween(HistoryReader.tree(last), HistoryReader.tree(before)));
         revision = Math.max(revision, version.modified().value());
+        return true;
     }
 
     boolean hasChange() {
@@ -93,100 +131,116 @@ final class Trail {
     }
 
     long sizeBytes() {
-        return Stream.of(before, after, current)
-                .flatMap(Optional::stream)
-                .mapToLong(KeyValue::sizeBytes)
-                .sum();
+        return undoBytes
+                + Stream.of(before, last)
+                        .flatMap(Optional::stream)
+                        .mapToLong(KeyValue::sizeBytes)
+                        .sum();
     }
 
-    /** Empty if the object already is as it should be. */
+    /**
+     * Empty if the object already is as it should be. A step for an object that went with its
+     * namespace or owner applies only once that is back.
+     */
     Optional<RevertPlan.Step> findStep() {
-        JsonNode wanted = living(before);
-        JsonNode now = living(current);
-        if (!hasChange() || (wanted.isMissingNode() && now.isMissingNode())) {
+        if (!hasChange() || (before.isEmpty() && deleted)) {
             return Optional.empty();
         }
-        if (wanted.isMissingNode()) {
+        JsonNode latest = HistoryReader.tree(last);
+        if (before.isEmpty()) {
             return Optional.of(
-                    findObstacle()
-                            .orElseGet(() ->
-                                    step(
-                                            holdsData(now)
-                                                    ? Action.DELETE_WITH_DATA
-                                                    : Action.DELETE,
-                                            noPatch(),
-                                            "")));
+                    step(
+                            holdsData(latest) ? Action.DELETE_WITH_DATA : Action.DELETE,
+                            noPatch(),
+                            ""));
         }
-        ObjectNode last = DeclaredFields.settable(living(after));
-        ObjectNode patch = MergePatch.between(last, DeclaredFields.settable(wanted));
-        if (now.isMissingNode()) {
-            // A controller has replaced what it owns, and the replacement may have another name.
-            boolean replaced =
-                    user.isPresent()
-                            && isControlled(wanted)
-                            && !id.is("secrets")
-                            && !id.is("persistentvolumeclaims");
-            return replaced
-                    ? Optional.empty()
-                    : Optional.of(
-                            findObstacle()
-                                    .orElseGet(() ->
-                                            step(
-                                                    deleted ? Action.UNDELETE : Action.PATCH,
-                                                    patch,
-                                                    diff(last, patch))));
+        JsonNode original = HistoryReader.tree(before);
+        if (exists
+                && foreign.isEmpty()
+                && user.isPresent()
+                && HOLD_DATA.contains(id.resource().toString())
+                && !uid(original).equals(uid(latest))) {
+            return Optional.of(
+                    leave(
+                            "it was deleted and created again, so its contents need `trireme undelete`"));
         }
-        ObjectNode present = DeclaredFields.settable(now);
-        ObjectNode needed =
-                deleted ? MergePatch.between(present, DeclaredFields.settable(wanted)) : patch;
-        return MergePatch.apply(needed, present).equals(present) || (deleted && foreign.isEmpty())
+        ObjectNode present = DeclaredFields.settable(latest);
+        ObjectNode wanted = present;
+        for (ObjectNode patch :
+                deleted && exists && foreign.isPresent()
+                        ? List.of(patchBetween(latest, original))
+                        : undo) {
+            wanted = MergePatch.apply(patch, wanted);
+        }
+        ObjectNode patch = MergePatch.between(present, wanted);
+        // A controller has replaced what it owns, and the replacement may have another name.
+        boolean replaced =
+                !exists
+                        && user.isPresent()
+                        && isControlled(original)
+                        && !id.is("secrets")
+                        && !id.is("persistentvolumeclaims");
+        return replaced || (patch.isEmpty() && (exists || !deleted))
                 ? Optional.empty()
                 : Optional.of(
-                        findObstacle()
-                                .orElseGet(
-                                        () -> step(Action.PATCH, needed, diff(present, needed))));
+                        step(
+                                deleted && !exists ? Action.UNDELETE : Action.PATCH,
+                                patch,
+                                ObjectDiff.of(present, wanted, id.is("secrets"))));
     }
 
-    private Optional<RevertPlan.Step> findObstacle() {
+    /**
+     * The owners of an earlier object of this name may be gone, and would have this one collected.
+     */
+    private static ObjectNode patchBetween(JsonNode from, JsonNode to) {
+        ObjectNode patch =
+                MergePatch.between(DeclaredFields.settable(from), DeclaredFields.settable(to));
+        if (!uid(from).equals(uid(to)) && patch.path("metadata") instanceof ObjectNode metadata) {
+            metadata.remove("ownerReferences");
+        }
+        return patch;
+    }
+
+    private RevertPlan.Step step(Action action, ObjectNode patch, String diff) {
+        if (foreign.isPresent()) {
+            return leave(
+                    "%s has changed it since, at revision %s"
+                            .formatted(foreign.get().author(), foreign.get().revision().value()));
+        }
         boolean unreadable =
-                Stream.of(before, after, current)
+                Stream.of(before, last)
                         .anyMatch(entry ->
-                                living(entry)
+                                HistoryReader.tree(entry)
                                         .at("/metadata/annotations")
                                         .has(Undecryptable.ANNOTATION));
-        return foreign.map(change ->
-                        "%s has changed it since, at revision %s"
-                                .formatted(change.author(), change.revision().value()))
-                .or(() ->
-                        unreadable
-                                ? Optional.of("no key decrypts one of its versions")
-                                : Optional.empty())
-                .map(obstacle -> step(Action.LEAVE, noPatch(), obstacle));
+        return unreadable
+                ? leave("no key decrypts one of its versions")
+                : describe(action, patch, diff);
     }
 
-    private RevertPlan.Step step(Action action, ObjectNode patch, String detail) {
-        String apiVersion =
-                HistoryReader.tree(before.or(() -> current)).path("apiVersion").asString("");
-        long planned =
-                living(current).isMissingNode() ? 0 : current.orElseThrow().modified().value();
+    private RevertPlan.Step leave(String obstacle) {
+        return describe(Action.LEAVE, noPatch(), obstacle);
+    }
+
+    private RevertPlan.Step describe(Action action, ObjectNode patch, String detail) {
+        String path = id.path(HistoryReader.tree(last).path("apiVersion").asString(""));
+        long planned = exists ? last.orElseThrow().modified().value() : 0;
         return new RevertPlan.Step(
                 action,
                 id.resource().toString(),
                 id.namespace(),
                 id.name(),
-                id.path(apiVersion),
+                path,
                 revision,
                 planned,
                 patch,
                 detail);
     }
 
-    private String diff(ObjectNode object, ObjectNode patch) {
-        return ObjectDiff.of(object, MergePatch.apply(patch, object), id.is("secrets"));
-    }
-
+    /** An operator may delete volumes or a database with its custom object. */
     private boolean holdsData(JsonNode object) {
         return HOLD_DATA.contains(id.resource().toString())
+                || !Kinds.isBuiltIn(id.resource())
                 || object.at("/spec/persistentVolumeClaimRetentionPolicy/whenDeleted")
                         .asString("")
                         .equals("Delete");
@@ -198,12 +252,8 @@ final class Trail {
                 .anyMatch(owner -> owner.path("controller").asBoolean(false));
     }
 
-    /** An object that is being deleted counts as missing. */
-    private static JsonNode living(Optional<KeyValue> entry) {
-        JsonNode object = HistoryReader.tree(entry);
-        return object.path("metadata").has("deletionTimestamp")
-                ? MissingNode.getInstance()
-                : object;
+    private static JsonNode uid(JsonNode object) {
+        return object.at("/metadata/uid");
     }
 
     private static ObjectNode noPatch() {

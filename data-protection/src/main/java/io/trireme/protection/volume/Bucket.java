@@ -65,13 +65,34 @@ final class Bucket implements AutoCloseable {
 
     /** The records of this history. Those of a drill or a clone name the same volumes. */
     CopyRecords.Listing list() throws IOException {
+        return list("");
+    }
+
+    /** Records a copy as its volume's newest, unless an earlier attempt has. */
+    void addNewest(Copy copy, String claim) throws IOException {
+        List<Copy> earlier = list(copy.repository().volume() + "/").copies();
+        if (earlier.stream().noneMatch(one -> one.snapshot().equals(copy.snapshot()))) {
+            long number = earlier.isEmpty() ? 1 : earlier.getLast().number() + 1;
+            records()
+                    .add(
+                            new Copy(
+                                    copy.repository(),
+                                    copy.time(),
+                                    copy.snapshot(),
+                                    copy.sizeBytes(),
+                                    number),
+                            claim);
+        }
+    }
+
+    private CopyRecords.Listing list(String below) throws IOException {
         Archive.Directories history =
                 directories
                         .get()
                         .orElseThrow(
                                 () -> new IOException("the off-site archive has not begun yet"));
         var archives = Stream.concat(history.former().stream(), history.own().stream()).toList();
-        CopyRecords.Listing all = records().list(archives, "");
+        CopyRecords.Listing all = records().list(archives, below);
         List<Copy> copies =
                 all.copies().stream()
                         .filter(copy ->

@@ -1,6 +1,7 @@
 package io.trireme.protection.volume;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.io.ByteSource;
 
@@ -9,7 +10,6 @@ import io.trireme.protection.archive.FileTree;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  * ARCHIVE/volumes/records/VOLUME/KEY-HOLDER/created
- * ARCHIVE/volumes/records/VOLUME/KEY-HOLDER/MILLIS-SNAPSHOT-BYTES
+ * ARCHIVE/volumes/records/VOLUME/KEY-HOLDER/MILLIS-SNAPSHOT-BYTES[-NUMBER]
  * ARCHIVE/volumes/records/VOLUME/KEY-HOLDER/deleted-MILLIS
  * </pre>
  *
@@ -42,7 +42,7 @@ public record CopyRecords(FileTree files) {
             Pattern.compile(
                     Repository.PATH
                             + "/(?:created|deleted-(?<deleted>\\d{1,15})"
-                            + "|(?<time>\\d{1,15})-(?<snapshot>[0-9a-f]{64})-(?<bytes>\\d{1,18}))");
+                            + "|(?<time>\\d{1,15})-(?<snapshot>[0-9a-f]{64})-(?<bytes>\\d{1,18})(?:-(?<number>\\d{1,18}))?)");
 
     /**
      * The content of the records.
@@ -55,7 +55,7 @@ public record CopyRecords(FileTree files) {
 
     /** Groups copies by their volumes, each oldest first. */
     public static SortedMap<String, List<Copy>> byVolume(Stream<Copy> copies) {
-        return copies.sorted(Comparator.comparing(Copy::time))
+        return copies.sorted(Copy.OLDEST_FIRST)
                 .collect(
                         Collectors.groupingBy(
                                 copy -> copy.repository().volume(),
@@ -94,11 +94,13 @@ public record CopyRecords(FileTree files) {
                                     repository,
                                     timeOf(parts.group("time")),
                                     parts.group("snapshot"),
-                                    Long.parseLong(parts.group("bytes"))));
+                                    Long.parseLong(parts.group("bytes")),
+                                    Long.parseLong(
+                                            requireNonNullElse(parts.group("number"), "0"))));
                 }
             }
         }
-        copies.sort(Comparator.comparing(Copy::time));
+        copies.sort(Copy.OLDEST_FIRST);
         return new Listing(repositories, copies, deleted);
     }
 
@@ -112,29 +114,6 @@ public record CopyRecords(FileTree files) {
 
     void add(Copy copy, String claim) throws IOException {
         write(path(copy), claim);
-    }
-
-    /**
-     * Adds a volume's newest copy. A wrong clock has dated any copy that seems newer, which a
-     * restore would prefer, so those are dated just before it. An interrupted call can be repeated.
-     */
-    void addNewest(Copy copy, String claim) throws IOException {
-        List<Copy> misdated =
-                list(copy.repository().archive(), copy.repository().volume()).copies().stream()
-                        .filter(other -> other.time().isAfter(copy.time()))
-                        .toList();
-        int millisBefore = misdated.size();
-        for (Copy other : misdated) {
-            add(
-                    new Copy(
-                            other.repository(),
-                            copy.time().minusMillis(millisBefore--),
-                            other.snapshot(),
-                            other.sizeBytes()),
-                    claim);
-            remove(other);
-        }
-        add(copy, claim);
     }
 
     void remove(Copy copy) throws IOException {
@@ -166,7 +145,12 @@ public record CopyRecords(FileTree files) {
     private static String path(Copy copy) {
         return path(
                 copy.repository(),
-                copy.time().toEpochMilli() + "-" + copy.snapshot() + "-" + copy.sizeBytes());
+                copy.time().toEpochMilli()
+                        + "-"
+                        + copy.snapshot()
+                        + "-"
+                        + copy.sizeBytes()
+                        + (copy.number() == 0 ? "" : "-" + copy.number()));
     }
 
     private static String path(Repository repository, String name) {

@@ -83,7 +83,7 @@ record TaskSteps(Inventory inventory, VolumeObjects objects, Bucket bucket, Inst
             Copy copy = part.copy().orElseThrow();
             String snapshot = copy.repository().path() + "/snapshots/" + copy.snapshot();
             bucket.files().read(snapshot, 0, OptionalLong.empty()).content().close();
-            bucket.records().addNewest(copy, part.claimKey());
+            bucket.addNewest(copy, part.claimKey());
         }
         return next(task);
     }

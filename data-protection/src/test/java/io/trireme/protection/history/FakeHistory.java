@@ -32,7 +32,7 @@ final class FakeHistory implements ChangeHistory {
 
     /** Sets who makes the following changes. */
     void as(String user) {
-        author = new Author(user, "", "");
+        author = new Author(user, "", "", user.startsWith("system:"));
     }
 
     static JsonNode tree(String yaml) {

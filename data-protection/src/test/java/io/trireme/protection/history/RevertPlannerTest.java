@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.status.ApiStatusException;
+import io.trireme.api.users.UserCertificates;
 import io.trireme.apiserver.User;
 import io.trireme.store.Revision;
 
@@ -61,6 +62,85 @@ final class RevertPlannerTest {
         var undo = List.of("PATCH web {\"spec\":{\"paused\":null,\"image\":\"v1\"}}");
         assertEquals(undo, summary(planner.ofObject(FakeHistory.id(WEB), Optional.empty())));
         assertEquals(undo, summary(ofAnn(1)));
+    }
+
+    @Test
+    void clustersChangeBetweenTwoOfAUsersIsKept() throws IOException {
+        put("bob", WEB, "{spec: {image: v1, replicas: 1}}");
+        put("ann", WEB, "{metadata: {labels: {a: x}}, spec: {image: v2, replicas: 1}}");
+        put(AUTOSCALER, WEB, "{metadata: {labels: {a: x, b: z}}, spec: {image: v2, replicas: 5}}");
+        put("ann", WEB, "{metadata: {labels: {a: x, b: z}}, spec: {image: v3, replicas: 5}}");
+
+        assertEquals(
+                FakeHistory.tree("{spec: {image: v1}, metadata: {labels: {a: null}}}"),
+                ofAnn(1).steps().getFirst().patch());
+    }
+
+    @Test
+    void claimThatWasCreatedAgainEmptyIsNamed() throws IOException {
+        ObjectId claim = FakeHistory.id("core/persistentvolumeclaims/a/data");
+        history.put(claim, FakeHistory.tree("{apiVersion: v1, metadata: {uid: first}}"));
+        history.as("ann");
+        history.delete("core/persistentvolumeclaims/a/data");
+        history.as(AUTOSCALER);
+        history.put(claim, FakeHistory.tree("{apiVersion: v1, metadata: {uid: second}}"));
+
+        assertEquals(List.of("LEAVE data {}"), summary(ofAnn(1)));
+    }
+
+    @Test
+    void earlierObjectsOwnersAreNotRestored() throws IOException {
+        ObjectId secret = FakeHistory.id("core/secrets/a/s");
+        history.put(
+                secret,
+                FakeHistory.tree(
+                        "{apiVersion: v1, metadata: {uid: first, ownerReferences: [{uid: gone}]}, type: a}"));
+        history.delete("core/secrets/a/s");
+        history.put(secret, FakeHistory.tree("{apiVersion: v1, metadata: {uid: second}, type: b}"));
+
+        assertEquals(
+                List.of("PATCH s {\"type\":\"a\"}"),
+                summary(planner.ofObject(secret, Optional.of(new Revision(2)))));
+    }
+
+    @Test
+    void creationInsideADeletedNamespaceIsUndoneAfterTheUndelete() throws IOException {
+        put("bob", "core/namespaces/a", "{}");
+        put("ann", "core/configmaps/a/planted", "{}");
+        put("ann", "core/configmaps/kube-system/" + UserCertificates.configMapName("cy"), "{}");
+        put("ann", "core/namespaces/a", "{metadata: {deletionTimestamp: now}}");
+        history.as(AUTOSCALER);
+        history.delete("core/configmaps/a/planted");
+        history.delete("core/namespaces/a");
+
+        assertEquals(List.of("UNDELETE a {}", "DELETE planted {}"), summary(ofAnn(1)));
+    }
+
+    @Test
+    void changeInAnotherNamespaceDoesNotOpenAnEarlierTenantsHistory() throws IOException {
+        put("bob", "core/namespaces/b", "{}");
+        put("bob", "core/secrets/a/s", "{data: {k: b2xk}}");
+        put("ann", "core/secrets/b/x", "{}");
+        put("ann", "core/secrets/a/s", "{data: {k: bmV3}}");
+        history.delete("core/secrets/a/s");
+        put("bob", "core/namespaces/a", "{}");
+        put("ann", "core/secrets/a/s", "{data: {k: b3du}}");
+        var tenant =
+                new RevertPlanner(
+                        history,
+                        new Permissions(
+                                request -> !request.namespace().isEmpty(),
+                                User.of("u"),
+                                history,
+                                name -> name));
+
+        RevertPlan plan =
+                tenant.ofUser(
+                        Optional.empty(),
+                        new HistoryQuery(
+                                "", "", "", Instant.EPOCH, Instant.MAX, "ann", false, false, 1));
+
+        assertEquals(List.of("DELETE s {}", "DELETE x {}"), summary(plan));
     }
 
     @Test

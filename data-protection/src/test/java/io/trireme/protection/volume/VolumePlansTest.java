@@ -90,14 +90,14 @@ final class VolumePlansTest {
         Copy further = cluster.record("data", START.plusSeconds(7300));
         var last = new Copy(early.repository(), START.plusSeconds(60), "f".repeat(64), 1);
 
-        cluster.bucket.records().addNewest(last, "data");
-        cluster.bucket.records().addNewest(last, "data");
+        cluster.bucket.addNewest(last, "data");
+        cluster.bucket.addNewest(last, "data");
 
         List<Copy> copies = cluster.bucket.list().copies();
         assertEquals(
                 Stream.of(early, ahead, further, last).map(Copy::snapshot).toList(),
                 copies.stream().map(Copy::snapshot).toList());
-        assertEquals(List.of(early, last), List.of(copies.getFirst(), copies.getLast()));
+        assertEquals(List.of(early, ahead, further), copies.subList(0, 3));
     }
 
     @Test

@@ -1,7 +1,9 @@
 package io.trireme.node.agent;
 
 import io.trireme.api.io.SslContexts;
+import io.trireme.node.ApiEndpoints;
 
+import java.net.InetAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -17,13 +19,12 @@ import javax.net.ssl.SSLContext;
 /**
  * TLS for connections to API servers.
  *
- * <p>The cluster CA must have certified the server as {@value #API_SERVER_NAME}, whichever address
- * was dialled. Every API server's certificate has that name, but not always the address in the
- * Service's endpoints. No node is issued that name automatically, but a node may have an address
- * that a server had before.
+ * <p>The cluster CA must have certified the server as {@value ApiEndpoints#SERVER_NAME}, whichever
+ * address was dialled. Every API server's certificate has that name, but not always the address in
+ * the Service's endpoints. No node is issued that name automatically, but a node may have an
+ * address that a server had before.
  */
 final class ApiTls {
-    private static final String API_SERVER_NAME = "kubernetes.default.svc";
 
     /** A choice of the CAs to verify a server's chain against. */
     @FunctionalInterface
@@ -67,9 +68,10 @@ final class ApiTls {
                             + "; check both machines' clocks with `timedatectl`");
         }
         SslContexts.trusting(selected).checkServerTrusted(chain, type);
-        if (!names(chain[0]).contains(API_SERVER_NAME)) {
+        if (!names(chain[0]).contains(ApiEndpoints.SERVER_NAME)) {
             throw new CertificateException(
-                    "not an API server: its certificate lacks the name " + API_SERVER_NAME);
+                    "not an API server: its certificate lacks the name "
+                            + ApiEndpoints.SERVER_NAME);
         }
     }
 }

@@ -10,6 +10,7 @@ import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.node.AgentWatch;
 import io.trireme.node.ApiEndpoints;
 import io.trireme.node.NodeContext;
+import io.trireme.node.task.Deadline;
 import io.trireme.serving.client.ClientTls;
 import io.trireme.serving.client.ServerVerifier;
 
@@ -24,9 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** The part of the agent that probes the endpoints of the Service {@code kubernetes} for pods. */
 public final class ApiServerLiveness implements AutoCloseable {
@@ -37,12 +36,17 @@ public final class ApiServerLiveness implements AutoCloseable {
     /** In a large cluster the interval grows, so that a server gets 200 probes a second at most. */
     private static final Duration INTERVAL_PER_NODE = Duration.ofMillis(5);
 
+    /**
+     * The other servers may take a silent one out of the endpoints before its probe has timed out.
+     */
+    private static final Duration AFTER_LEAVING = Duration.ofSeconds(10);
+
     /** Takes the addresses of the failing servers after each change. It must not block. */
     @FunctionalInterface
     public interface Listener {
         /**
-         * @param avoided the servers that should get no new connection; empty if none is ready
-         * @param silent those of them whose connections should be ended
+         * @param avoided the servers that should get no new connection
+         * @param silent those whose connections should be ended
          */
         void accept(Set<InetAddress> avoided, Set<InetAddress> silent);
     }
@@ -54,7 +58,8 @@ public final class ApiServerLiveness implements AutoCloseable {
 
     // Guarded by this.
     private final Map<InetSocketAddress, BackgroundLoop> probes = new HashMap<>();
-    private final Map<InetSocketAddress, ApiServerProbe.State> states = new HashMap<>();
+    private final Map<InetSocketAddress, Deadline> leaving = new HashMap<>();
+    private final ApiServerStates states;
     private boolean closed;
 
     private ApiServerLiveness(ClientTls tls, Duration timeout, Listener listener) {
@@ -62,6 +67,7 @@ public final class ApiServerLiveness implements AutoCloseable {
         this.tls = tls;
         this.timeout = timeout;
         this.listener = listener;
+        this.states = new ApiServerStates(timeout);
     }
 
     /** Starts probing, and returns at once. */
@@ -86,47 +92,34 @@ public final class ApiServerLiveness implements AutoCloseable {
         if (closed) {
             return;
         }
-        for (var gone : Sets.difference(probes.keySet(), servers).immutableCopy()) {
-            probes.remove(gone).stop();
-            states.remove(gone);
-        }
+        leaving.keySet().removeAll(servers);
+        Sets.difference(probes.keySet(), servers)
+                .forEach(gone -> leaving.putIfAbsent(gone, Deadline.in(AFTER_LEAVING)));
         for (var added : Sets.difference(servers, probes.keySet()).immutableCopy()) {
             var probe =
                     new ApiServerProbe(
                             added, tls, timeout, () -> interval, state -> found(added, state));
-            // A server adds itself to the endpoints once it is ready.
-            states.put(added, ApiServerProbe.State.READY);
             probes.put(added, BackgroundLoop.restarting("api-server-probe", probe::run).start());
         }
-        publish();
     }
 
     private synchronized void found(InetSocketAddress server, ApiServerProbe.State state) {
-        var before = states.replace(server, state);
-        if (before != null && before != state) {
+        if (closed || !probes.containsKey(server)) {
+            return;
+        }
+        if (leaving.containsKey(server) && leaving.get(server).passed()) {
+            leaving.remove(server);
+            probes.remove(server).stop();
+            states.remove(server.getAddress());
+        } else if (states.put(server.getAddress(), state, System.nanoTime(), interval)) {
             log.atInfo()
                     .addKeyValue("server", server)
                     .addKeyValue("state", state)
-                    .log("API server's state changed");
-            publish();
-        }
-    }
-
-    private void publish() {
-        if (states.containsValue(ApiServerProbe.State.READY)) {
-            listener.accept(
-                    addresses(state -> state != ApiServerProbe.State.READY),
-                    addresses(state -> state == ApiServerProbe.State.SILENT));
+                    .log("API server probed");
         } else {
-            listener.accept(Set.of(), Set.of());
+            return;
         }
-    }
-
-    private Set<InetAddress> addresses(Predicate<ApiServerProbe.State> wanted) {
-        return states.entrySet().stream()
-                .filter(entry -> wanted.test(entry.getValue()))
-                .map(entry -> entry.getKey().getAddress())
-                .collect(Collectors.toUnmodifiableSet());
+        listener.accept(states.avoided(), states.silent());
     }
 
     @Override
@@ -134,7 +127,7 @@ public final class ApiServerLiveness implements AutoCloseable {
         List<BackgroundLoop> running;
         synchronized (this) {
             closed = true;
-            states.clear();
+
             running = List.copyOf(probes.values());
         }
         running.forEach(BackgroundLoop::close);

@@ -5,6 +5,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
 import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.node.ApiEndpoints;
 import io.trireme.node.task.Deadline;
 import io.trireme.serving.client.ClientTls;
 import io.trireme.serving.client.HttpConnection;
@@ -25,7 +26,7 @@ import java.util.function.Supplier;
  * end of the server's process is noticed at once.
  */
 final class ApiServerProbe {
-    private static final String NAME = "kubernetes.default.svc";
+
     private static final int HEADER_BYTES_MAX = 8192;
 
     /** The least time between two connections, for a server that closes each at once. */
@@ -33,10 +34,15 @@ final class ApiServerProbe {
 
     enum State {
         READY,
-        /** It fails its probe, or its machine refuses connections. */
         NOT_READY,
+        /** Its connections fail at once. */
+        DOWN,
         /** Nothing responds, so its clients cannot tell that they should leave. */
-        SILENT
+        SILENT;
+
+        boolean responds() {
+            return this == READY || this == NOT_READY;
+        }
     }
 
     private final InetSocketAddress address;
@@ -66,14 +72,15 @@ final class ApiServerProbe {
             try (var connection = new HttpConnection(HEADER_BYTES_MAX, timeout, () -> {})) {
                 connection.connect(address, Optional.of(due.nanos()));
                 connection.startTls(
-                        socket -> tls.handshake(socket, List.of(NAME)), Optional.of(due.nanos()));
+                        socket -> tls.handshake(socket, List.of(ApiEndpoints.SERVER_NAME)),
+                        Optional.of(due.nanos()));
                 probe(connection);
                 probeUntilClosed(connection);
             } catch (UpstreamException | IOException e) {
                 if (Thread.interrupted()) {
                     throw new InterruptedException();
                 }
-                listener.accept(isSilence(e) ? State.SILENT : State.NOT_READY);
+                listener.accept(isSilence(e) ? State.SILENT : State.DOWN);
                 earliest = Deadline.in(interval.get());
             }
             Thread.sleep(earliest.left());
@@ -103,7 +110,7 @@ final class ApiServerProbe {
     private void probe(HttpConnection connection) throws IOException {
         var due = Optional.of(Deadline.in(timeout).nanos());
         var request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/readyz");
-        request.headers().set(HttpHeaderNames.HOST, NAME);
+        request.headers().set(HttpHeaderNames.HOST, ApiEndpoints.SERVER_NAME);
         connection.send(request);
         int status = connection.readHead(due).status().code();
         while (connection.readBody(due).isPresent()) {

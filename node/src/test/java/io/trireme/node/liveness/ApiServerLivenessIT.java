@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
 import io.trireme.api.io.SslContexts;
 import io.trireme.node.kubelet.reference.FakeNode;
@@ -46,6 +47,7 @@ final class ApiServerLivenessIT {
     private final AtomicInteger probes = new AtomicInteger();
     private final AtomicReference<List<Set<InetAddress>>> avoidedAndSilent =
             new AtomicReference<>();
+    private final Set<InetAddress> everSilent = ConcurrentHashMap.newKeySet();
     private ApiServerLiveness liveness;
 
     @BeforeEach
@@ -72,7 +74,10 @@ final class ApiServerLivenessIT {
                         node.context,
                         ClientTls.insecure(),
                         Duration.ofSeconds(4),
-                        (avoided, silent) -> avoidedAndSilent.set(List.of(avoided, silent)));
+                        (avoided, silent) -> {
+                            everSilent.addAll(silent);
+                            avoidedAndSilent.set(List.of(avoided, silent));
+                        });
         await().atMost(Duration.ofMinutes(1)).until(() -> probes.get() >= 4);
     }
 
@@ -103,6 +108,19 @@ final class ApiServerLivenessIT {
         awaitState(NONE);
         servers.remove(FIRST).stop(0);
         awaitState(List.of(Set.of(FIRST), Set.of()));
+    }
+
+    @Test
+    void silentServerLosesItsConnectionsAlthoughItHasLeftTheEndpoints()
+            throws InterruptedException {
+        statuses.put(SECOND, SILENT);
+        var slices = node.context.client().resource(EndpointSlice.class);
+        EndpointSlice slice = slices.require("default", "kubernetes");
+        slice.getEndpoints().removeLast();
+        slices.update(slice);
+
+        await().atMost(Duration.ofMinutes(1)).until(() -> everSilent.contains(SECOND));
+        await().atMost(Duration.ofMinutes(1)).until(avoidedAndSilent::get, NONE::equals);
     }
 
     private void awaitState(List<Set<InetAddress>> wanted) {

@@ -2,6 +2,7 @@ package io.trireme.server.roles;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -20,6 +21,7 @@ import io.trireme.config.ServerConfig;
 import io.trireme.config.loopback.LoopbackTransport;
 import io.trireme.config.store.FixedMembers;
 import io.trireme.controllers.ControllerManagerConfig;
+import io.trireme.operations.certificates.UserRecords;
 import io.trireme.server.scheduling.BuiltInScheduler;
 import io.trireme.store.health.Health;
 import io.trireme.store.watch.HealthFeed;
@@ -136,6 +138,7 @@ final class RolesTest {
                                                         server.handler(),
                                                         User.of(user, User.AUTHENTICATED)),
                                                 received)),
+                        new UserRecords(() -> fail("no certificate is signed"), clock),
                         terms::incrementAndGet);
         var scheduler = BuiltInScheduler.of(new SchedulerSettings(true, Optional.empty()));
         return Roles.open(parts, scheduler, clock, new Random(1), new MetricRegistry());

@@ -100,13 +100,13 @@ public final class ObjectStorage {
     }
 
     public Outcome delete(Bytes key, Revision expected, Attached attached, Optional<Fence> fence) {
-        return commit(
-                key,
-                expected,
-                new Operation.Delete(KeyRange.single(key)),
-                attached,
-                fence,
-                () -> true);
+        var delete = new Operation.Delete(KeyRange.single(key));
+        try {
+            return commit(key, expected, delete, attached, fence, () -> false);
+        } catch (StoreException.NoSpace _) {
+            // A full store takes a deletion, but not the put of its author.
+            return commit(key, expected, delete, attached.by(Optional.empty()), fence, () -> true);
+        }
     }
 
     private Outcome commit(

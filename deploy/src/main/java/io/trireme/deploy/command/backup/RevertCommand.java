@@ -70,7 +70,7 @@ public final class RevertCommand implements Callable<Integer> {
     @Option(
             names = "--delete-data",
             description =
-                    "also undo the creation of claims, volumes, namespaces and CRDs, which deletes their contents")
+                    "also undo the creation of claims, volumes, namespaces, CRDs and custom objects, which deletes their contents")
     private boolean deleteData;
 
     @Option(names = "--dry-run", description = "print the plan, and change nothing")

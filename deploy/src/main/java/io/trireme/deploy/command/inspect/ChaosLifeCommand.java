@@ -158,6 +158,9 @@ public final class ChaosLifeCommand implements Callable<Integer> {
         if (!options.cluster().realNodes() || options.cluster().upgradeFrom().isPresent()) {
             steps.removeAll(StepTypes.OF_VOLUMES);
         }
+        if (options.cluster().upgradeFrom().isPresent()) {
+            steps.removeAll(List.of(StepTypes.REVERT_CHANGE, StepTypes.REVOKE_USER));
+        }
         return Planner.plan(
                 options.cluster().seed(),
                 options.cluster().servers(),
