@@ -186,7 +186,7 @@ final class Trail {
                         step(
                                 deleted && !exists ? Action.UNDELETE : Action.PATCH,
                                 patch,
-                                ObjectDiff.of(present, wanted, id.is("secrets"))));
+                                ObjectDiff.of(shown(present), shown(wanted), id.is("secrets"))));
     }
 
     /**
@@ -199,6 +199,12 @@ final class Trail {
             metadata.remove("ownerReferences");
         }
         return patch;
+    }
+
+    private static ObjectNode shown(ObjectNode settable) {
+        ObjectNode copy = DeclaredFields.copyForMetadata(settable);
+        copy.withObject("/metadata").removeIf(field -> field.isObject() && field.isEmpty());
+        return copy;
     }
 
     private RevertPlan.Step step(Action action, ObjectNode patch, String diff) {

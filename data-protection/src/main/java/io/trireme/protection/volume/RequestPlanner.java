@@ -181,7 +181,7 @@ final class RequestPlanner {
                             .formatted(claim.key(), siblings.getFirst().key(), copy.time()));
         }
         effects.add(
-                "%s returns to %s on %s. It loses all later changes."
+                "%s returns to %s. It will be on %s, and loses all later changes."
                         .formatted(claim.key(), describe(copy), target));
         explainStop(claim);
         add(Kind.RESTORE, claim.node(), target, List.of(claim.part().with(copy)));

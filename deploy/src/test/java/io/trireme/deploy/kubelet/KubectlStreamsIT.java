@@ -3,11 +3,21 @@ package io.trireme.deploy.kubelet;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.client.ApiCall;
+import io.trireme.client.ApiStream;
+import io.trireme.client.ApiUnreachableException;
+import io.trireme.client.http.HttpTransport;
+import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.config.pki.CertificateAuthority;
+import io.trireme.config.pki.UserCertificate;
+import io.trireme.deploy.TestCluster;
+import io.trireme.operations.certificates.UserCertificateRoutes;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,6 +43,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -99,6 +110,40 @@ final class KubectlStreamsIT {
     @AfterAll
     static void stop() {
         NODE.close();
+    }
+
+    @Test
+    void revokedUserLosesADirectStreamFromTheKubelet() throws Exception {
+        TestCluster cluster = NODE.controlPlane();
+        var issued =
+                UserCertificate.issue(
+                        cluster.ca().getParent(),
+                        CertificateAuthority.Subject.client("ann", "system:masters"),
+                        Instant.now(),
+                        Duration.ofHours(1));
+        var tls =
+                TlsContexts.mutual(
+                        Files.readAllBytes(cluster.ca()),
+                        issued.certificate().getBytes(UTF_8),
+                        issued.key().getBytes(UTF_8));
+        try (var ann = new HttpTransport(HttpTransportConfig.of(List.of(NODE.kubelet("")), tls));
+                ApiStream log =
+                        ann.stream(
+                                ApiCall.get(
+                                        "/containerLogs/default/web/main?follow=true&tailLines=1"))) {
+            assertEquals(200, log.status());
+
+            cluster.create(UserCertificateRoutes.REVOKE, "{user: ann}");
+
+            assertThrows(
+                    ApiUnreachableException.class,
+                    () -> {
+                        while (log.nextLine().isPresent()) {
+                            // The log's last line comes first.
+                        }
+                    });
+            assertEquals(403, ann.call(ApiCall.get("/pods")).status());
+        }
     }
 
     /**

@@ -25,7 +25,7 @@ import java.util.concurrent.Callable;
         },
         mixinStandardHelpOptions = true)
 final class UserCertificatesCommand implements Callable<Integer> {
-    private static final String ROW = "%-24s  %-26s  %-20s  %s%n";
+    private static final String ROW = "%-24s  %-20s  %-20s  %s%n";
 
     @Spec private CommandSpec spec;
     @ParentCommand private CertificatesCommand parent;
@@ -50,7 +50,9 @@ final class UserCertificatesCommand implements Callable<Integer> {
             String user = printable(record.user());
             record.revoked()
                     .ifPresent(time ->
-                            text.append(ROW.formatted(user, "until " + time, "revoked", "-")));
+                            text.append(
+                                    "%-24s  all certificates up to %s are revoked%n"
+                                            .formatted(user, time)));
             for (var one : record.issued()) {
                 text.append(
                         ROW.formatted(

@@ -101,6 +101,9 @@ public final class VolumeListing {
     }
 
     private static String size(long bytes) {
+        if (bytes < 1024) {
+            return bytes + "B";
+        }
         int unit = Math.clamp((63 - Long.numberOfLeadingZeros(bytes)) / 10, 1, 4);
         return String.format(
                 Locale.ROOT, "%.1f%ci", bytes / (double) (1L << (10 * unit)), " KMGT".charAt(unit));

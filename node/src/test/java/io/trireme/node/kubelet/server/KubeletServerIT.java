@@ -338,9 +338,12 @@ final class KubeletServerIT {
 
     @Test
     void withoutTheApiServerOnlyCachedDecisionsAllow() throws Exception {
-        assertEquals("200 ok", getAsReader("/healthz"));
+        // The decision for a certificate that can be revoked is cached only for seconds.
+        var component = pki.clientTls(pki.client("CN=system:reader,O=readers"));
+        assertEquals("200 ok", get(component, "/healthz", ""));
         reviewer.down = true;
-        assertEquals("200 ok", getAsReader("/healthz"));
+
+        assertEquals("200 ok", get(component, "/healthz", ""));
         assertEquals(
                 "500 Authorization error (user=joe, verb=get, resource=nodes, subresource(s)=[pods proxy])",
                 getAsReader("/pods"));
