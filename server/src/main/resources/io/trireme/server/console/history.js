@@ -186,7 +186,9 @@ function pending(failure) {
 /** @param {Author} [author] */
 function writer({ user, impersonator, pod } = {}) {
     const where = pod ? ` in pod ${pod}` : "";
-    return user ? `by ${user}${where}${impersonator ? `, impersonated by ${impersonator}` : ""}` : "";
+    return user
+        ? `by ${user}${where}${impersonator ? `, impersonated by ${impersonator}` : ""}`
+        : "";
 }
 
 /** @param {Target} target */
@@ -221,7 +223,11 @@ function changes({ value, failure }, open, now) {
         ],
         item.namespace || UNKNOWN,
         [
-            h(`span.${item.action === "deleted" ? "removed" : "plain"}`, {}, capitalized(item.action)),
+            h(
+                `span.${item.action === "deleted" ? "removed" : "plain"}`,
+                {},
+                capitalized(item.action),
+            ),
             Boolean(item.author?.user) && h("small", {}, writer(item.author)),
         ],
     ]);
@@ -293,7 +299,9 @@ function version({ revision, time, action, author, manager, diff }, now) {
         h(
             "h3",
             {},
-            [capitalized(action), writer(author), manager && `with ${manager}`].filter(Boolean).join(" "),
+            [capitalized(action), writer(author), manager && `with ${manager}`]
+                .filter(Boolean)
+                .join(" "),
             h("small", {}, `${clock(Date.parse(time), now)} · revision ${revision}`),
         ),
         h("pre", { tabindex: 0 }, lines),
