@@ -68,21 +68,22 @@ final class Bucket implements AutoCloseable {
         return list("");
     }
 
-    /** Records a copy as its volume's newest, unless an earlier attempt has. */
-    void addNewest(Copy copy, String claim) throws IOException {
+    /**
+     * Records a copy as its volume's newest, unless an earlier attempt has, and returns it with its
+     * number.
+     */
+    Copy addNewest(Copy copy, String claim) throws IOException {
         List<Copy> earlier = list(copy.repository().volume() + "/").copies();
-        if (earlier.stream().noneMatch(one -> one.snapshot().equals(copy.snapshot()))) {
-            long number = earlier.isEmpty() ? 1 : earlier.getLast().number() + 1;
-            records()
-                    .add(
-                            new Copy(
-                                    copy.repository(),
-                                    copy.time(),
-                                    copy.snapshot(),
-                                    copy.sizeBytes(),
-                                    number),
-                            claim);
+        for (Copy recorded : earlier) {
+            if (recorded.snapshot().equals(copy.snapshot())) {
+                return recorded;
+            }
         }
+        long number = earlier.isEmpty() ? 1 : earlier.getLast().number() + 1;
+        var numbered =
+                new Copy(copy.repository(), copy.time(), copy.snapshot(), copy.sizeBytes(), number);
+        records().add(numbered, claim);
+        return numbered;
     }
 
     private CopyRecords.Listing list(String below) throws IOException {

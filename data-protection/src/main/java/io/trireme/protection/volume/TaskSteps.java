@@ -79,13 +79,14 @@ record TaskSteps(Inventory inventory, VolumeObjects objects, Bucket bucket, Inst
     }
 
     private VolumeTask record(VolumeTask task) throws IOException {
+        var parts = new ArrayList<Part>();
         for (Part part : task.parts()) {
             Copy copy = part.copy().orElseThrow();
             String snapshot = copy.repository().path() + "/snapshots/" + copy.snapshot();
             bucket.files().read(snapshot, 0, OptionalLong.empty()).content().close();
-            bucket.addNewest(copy, part.claimKey());
+            parts.add(part.with(bucket.addNewest(copy, part.claimKey())));
         }
-        return next(task);
+        return next(task.withParts(parts));
     }
 
     /** A node that returns under its name keeps its volumes, and whatever data it still has. */
