@@ -3,6 +3,6 @@
  *
  * <p>It has one worker, and makes one move at a time. The only records of a move are the
  * annotations of {@link io.trireme.controllers.workload.MovingPods}, so a new leader finishes it.
- * What it has seen of the nodes lasts for a term, and a new term waits anew.
+ * What it has seen of the nodes lasts for a term, and a new leader waits again.
  */
 package io.trireme.controllers.spread;
